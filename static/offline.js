@@ -58,7 +58,7 @@ async function keepProgramOf(page) {
 addEventListener('activate', (event) => {
   const isOutdated = (name) => name.startsWith(OWN) && name !== CACHE;
   event.waitUntil(caches.keys().then((names) => Promise.all(names.filter(isOutdated).map((name) => caches.delete(name)))));
-  // The tab that saved the app may still have parts to load.
+  // The tab that saved the app may still have chunks to load.
   event.waitUntil(clients.claim());
 });
 

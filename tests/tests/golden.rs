@@ -7,7 +7,7 @@
 //! they had to change.
 
 use ringside_lab::scenario::{
-    Distribution, LatencyModel, Link, Part, PartModel, Service, Workload,
+    ComponentModel, Distribution, LatencyModel, Link, MixtureComponent, Service, Workload,
 };
 use ringside_lab::{BUILT_IN, Command, DirectedLink, Lab, Scenario};
 use ringside_sim::{CoordinatorChoice, MessageId};
@@ -146,10 +146,13 @@ fn everything() -> Scenario {
     scenario.cluster.nodes = 7;
     scenario.network.loss = 0.02;
     scenario.network.latency = LatencyModel::Mixture(vec![
-        Part { weight: 3.0, latency: PartModel::Exponential { mean: Duration::from_ms(7) } },
-        Part {
+        MixtureComponent {
+            weight: 3.0,
+            latency: ComponentModel::Exponential { mean: Duration::from_ms(7) },
+        },
+        MixtureComponent {
             weight: 1.0,
-            latency: PartModel::Pareto { scale: Duration::from_ms(3), shape: 3.35 },
+            latency: ComponentModel::Pareto { scale: Duration::from_ms(3), shape: 3.35 },
         },
     ]);
     scenario.network.links = vec![Link {

@@ -1,18 +1,18 @@
 //! The app as a whole.
 
+mod chunks;
 mod dialogs;
 mod panels;
-mod parts;
 mod stopped;
 mod view;
 
 use ringside_language::text;
 use ringside_viewer::state::layout::Dialog;
 use ringside_viewer::state::notice::Notice;
-use ringside_viewer::{Part, ViewModel};
+use ringside_viewer::{Chunk, ViewModel};
 use yew::prelude::*;
 
-pub(crate) use parts::load;
+pub(crate) use chunks::load;
 
 use crate::runtime::Runtime;
 use crate::shell::{copy_dialog, retry_buttons};
@@ -45,19 +45,19 @@ pub(crate) fn App(AppProps { runtime }: &AppProps) -> Html {
         gloo::utils::document().set_title(&format!("{title} · Ringside"));
     });
     // A loaded dialog stays in the document, so that closing it returns the focus.
-    let loaded = |part| runtime.render(part, &model).unwrap_or_default();
+    let loaded = |chunk| runtime.render(chunk, &model).unwrap_or_default();
     html! {
         <ContextProvider<Runtime> context={runtime.clone()}>
             { view::view(runtime, &model) }
-            { loaded(Part::Lecture) }
+            { loaded(Chunk::Lecture) }
             { stopped::stopped_alert(model.is_run_too_long) }
-            { loaded(Part::Overlays) }
-            { loaded(Part::Host) }
-            if model.embedding.is_none() { { loaded(Part::SecondWindow) } }
-            <>{ for [Dialog::Find, Dialog::Help, Dialog::Editor, Dialog::Export].map(|dialog| loaded(Part::Dialog(dialog))) }</>
+            { loaded(Chunk::Overlays) }
+            { loaded(Chunk::Host) }
+            if model.embedding.is_none() { { loaded(Chunk::SecondWindow) } }
+            <>{ for [Dialog::Find, Dialog::Help, Dialog::Editor, Dialog::Export].map(|dialog| loaded(Chunk::Dialog(dialog))) }</>
             if let Some(dialog) = model.layout.dialog {
-                if dialog == Dialog::Runs || model.has_download_failed(Part::Dialog(dialog)) {
-                    { part(runtime, &model, Part::Dialog(dialog)) }
+                if dialog == Dialog::Runs || model.has_download_failed(Chunk::Dialog(dialog)) {
+                    { chunk(runtime, &model, Chunk::Dialog(dialog)) }
                 }
             }
             { copy_dialog(runtime, &model) }
@@ -65,9 +65,9 @@ pub(crate) fn App(AppProps { runtime }: &AppProps) -> Html {
     }
 }
 
-/// Renders a part. Until it is loaded, its place says that it is loading, or that it did not arrive.
-fn part(runtime: &Runtime, model: &ViewModel, part: Part) -> Html {
-    if model.has_download_failed(part) {
+/// Renders a chunk. Until it is loaded, its place says that it is loading, or that it did not arrive.
+fn chunk(runtime: &Runtime, model: &ViewModel, chunk: Chunk) -> Html {
+    if model.has_download_failed(chunk) {
         return html! {
             <div class="awaited" role="alert">
                 <p>{ Notice::missing_code().text }</p>
@@ -75,7 +75,7 @@ fn part(runtime: &Runtime, model: &ViewModel, part: Part) -> Html {
             </div>
         };
     }
-    let rendered = if model.is_ready(part) { runtime.render(part, model) } else { None };
+    let rendered = if model.is_ready(chunk) { runtime.render(chunk, model) } else { None };
     // `static/start.js` gives the bar its value.
     rendered.unwrap_or_else(|| html! {
         <p class="awaited" role="status">{ text!("Loading…") }<progress class="download" aria-hidden="true" /></p>

@@ -5,7 +5,7 @@
 //!
 //! The modules are layers. Each uses only those further down, and `cargo xtask tidy` checks that:
 //!
-//! - [`app`]: the layout of the app, and the parts that are loaded later. [`worker`]: the program as a web worker.
+//! - [`app`]: the layout of the app, and the chunks that are loaded later. [`worker`]: the program as a web worker.
 //! - [`shortcuts`]: the handler of the keys that work anywhere.
 //! - [`modes`], [`views`], [`panels`] and [`runs`]: a folder for each subject, named as in the viewer.
 //! - [`shell`]: the bar, the controls, the caption and the timeline around every view.

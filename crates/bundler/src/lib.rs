@@ -1,4 +1,4 @@
-//! Generates the JavaScript bindings of the compiled app, whether it is split into parts or not.
+//! Generates the JavaScript bindings of the compiled app, whether it is split into chunks or not.
 
 use std::path::Path;
 
@@ -19,7 +19,7 @@ pub fn bind(program: &Path, folder: &Path) -> Result<()> {
         .out_name(MAIN)
         .web(true)?
         .typescript(false)
-        // The other parts refer to these exports.
+        // The other chunks refer to these exports.
         .keep_lld_exports(true)
         .demangle(false)
         .remove_name_section(true)

@@ -1,4 +1,4 @@
-// Loads the parts of the app. The bundler appends BYTES, the size of each file, and one export for each part.
+// Loads the chunks of the app. The bundler appends BYTES, the size of each file, and one export for each chunk.
 import { initSync } from './main.js';
 
 const loads = new Map();
@@ -26,8 +26,8 @@ async function instantiate(name) {
   await Promise.all(modules.map((module) => WebAssembly.instantiate(module, imports)));
 }
 
-/** Returns the function that the program calls to load a part. It calls the program back with the outcome. */
-function part(...files) {
+/** Returns the function that the program calls to load a chunk. It calls the program back with the outcome. */
+function chunk(...files) {
   return async (callback, data) => {
     let hasArrived = true;
     try {

@@ -1,11 +1,11 @@
-//! Splits the compiled app into parts, and generates the JavaScript that loads them.
+//! Splits the compiled app into chunks, and generates the JavaScript that loads them.
 //!
 //! ```text
 //! ringside-bundler PAGE.wasm FOLDER
 //! ```
 //!
 //! `cargo xtask build` runs it. The output folder then has `main.js` and `main_bg.wasm`, which start the app, a file
-//! for each other part, and a few files with shared code. `__wasm_split.js` loads a part when it is first needed.
+//! for each other chunk, and a few files with shared code. `__wasm_split.js` loads a chunk when it is first needed.
 
 mod packs;
 
@@ -21,7 +21,7 @@ use wasm_split_cli_support::{Options, transform};
 
 use packs::Pack;
 
-/// The script that loads the parts. The list of parts is appended to it.
+/// The script that loads the chunks. The list of chunks is appended to it.
 const LOADER: &str = include_str!("loader.js");
 
 fn main() -> Result<()> {
@@ -32,7 +32,7 @@ fn main() -> Result<()> {
     }
 }
 
-/// Splits the app, and writes all parts into a folder.
+/// Splits the app, and writes all chunks into a folder.
 fn split(app: &Path, folder: &Path) -> Result<()> {
     let compiled = fs::read(app).with_context(|| format!("{} can't be read", app.display()))?;
     fs::create_dir_all(folder)?;
@@ -54,21 +54,21 @@ fn split(app: &Path, folder: &Path) -> Result<()> {
         sizes.insert(name, fs::metadata(folder.join(name).with_extension("wasm"))?.len());
     }
     writeln!(script, "const BYTES = {sizes:?};")?;
-    for (part, files) in files {
-        writeln!(script, "export const __wasm_split_load_{part} = part(...{files:?});")?;
+    for (chunk, files) in files {
+        writeln!(script, "export const __wasm_split_load_{chunk} = chunk(...{files:?});")?;
     }
     Ok(fs::write(loader, script)?)
 }
 
-/// For each part, the names of the files that it needs, without their extension.
+/// For each chunk, the names of the files that it needs, without their extension.
 type Needs = BTreeMap<String, Vec<String>>;
 
-/// Replaces the files of shared modules with packs, and returns the updated list of files for each part.
+/// Replaces the files of shared modules with packs, and returns the updated list of files for each chunk.
 fn pack_shared_modules(mut needs: Needs, folder: &Path) -> Result<Needs> {
     let mut shared: BTreeMap<String, Pack> = BTreeMap::new();
-    for (part, files) in &mut needs {
+    for (chunk, files) in &mut needs {
         for file in files.extract_if(.., |file| file.starts_with("chunk_")) {
-            shared.entry(file).or_default().parts.insert(part.clone());
+            shared.entry(file).or_default().chunks.insert(chunk.clone());
         }
     }
     for (name, pack) in &mut shared {
@@ -79,19 +79,19 @@ fn pack_shared_modules(mut needs: Needs, folder: &Path) -> Result<Needs> {
     for (number, pack) in packs::merge_small(shared.into_values().collect()).into_iter().enumerate()
     {
         let name = format!("shared_{number}");
-        for part in &pack.parts {
-            needs.entry(part.clone()).or_default().push(name.clone());
+        for chunk in &pack.chunks {
+            needs.entry(chunk.clone()).or_default().push(name.clone());
         }
         fs::write(folder.join(name).with_extension("wasm"), pack.into_file())?;
     }
     Ok(needs)
 }
 
-/// Removes the names, unused types and padded numbers that splitting leaves behind in a part.
-fn shrink(part: &Path) -> Result<()> {
+/// Removes the names, unused types and padded numbers that splitting leaves behind in a chunk.
+fn shrink(chunk: &Path) -> Result<()> {
     let mut config = ModuleConfig::new();
     config.generate_name_section(false).generate_producers_section(false);
-    let mut module = config.parse_file(part)?;
+    let mut module = config.parse_file(chunk)?;
     walrus::passes::gc::run(&mut module);
-    Ok(fs::write(part, module.emit_wasm())?)
+    Ok(fs::write(chunk, module.emit_wasm())?)
 }

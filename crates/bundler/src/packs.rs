@@ -1,6 +1,6 @@
-//! Groups the modules that several parts share into a few files.
+//! Groups the modules that several chunks share into a few files.
 //!
-//! Splitting makes one module for each set of parts that share code. There are hundreds, and most are smaller than the
+//! Splitting makes one module for each set of chunks that share code. There are hundreds, and most are smaller than the
 //! headers of a request. Packed together they also compress much better.
 
 use std::collections::BTreeSet;
@@ -8,17 +8,17 @@ use std::collections::BTreeSet;
 /// A pack with fewer bytes than this is merged into another pack.
 const MIN_PACK_BYTES: usize = 100_000;
 
-/// The parts that nearly every visit loads.
-const COMMON_PARTS: [&str; 2] = ["input", "prover"];
+/// The chunks that nearly every visit loads.
+const COMMON_CHUNKS: [&str; 2] = ["input", "prover"];
 
-/// The weight of an unneeded byte if a common part has to load it. For other parts the weight is 1.
+/// The weight of an unneeded byte if a common chunk has to load it. For other chunks the weight is 1.
 const COMMON_WEIGHT: usize = 100;
 
 /// Modules that are loaded together.
 #[derive(Debug, Default)]
 pub(crate) struct Pack {
-    /// The parts that need at least one of the modules.
-    pub(crate) parts: BTreeSet<String>,
+    /// The chunks that need at least one of the modules.
+    pub(crate) chunks: BTreeSet<String>,
     pub(crate) modules: Vec<Vec<u8>>,
 }
 
@@ -27,11 +27,12 @@ impl Pack {
         self.modules.iter().map(Vec::len).sum()
     }
 
-    /// Returns the weighted number of this pack's bytes that the parts of `other` would load needlessly after a merge.
+    /// Returns the weighted number of this pack's bytes that the chunks of `other` would load needlessly after a merge.
     fn waste_for(&self, other: &Self) -> usize {
-        let weight =
-            |part: &String| if COMMON_PARTS.contains(&part.as_str()) { COMMON_WEIGHT } else { 1 };
-        self.size() * other.parts.difference(&self.parts).map(weight).sum::<usize>()
+        let weight = |chunk: &String| {
+            if COMMON_CHUNKS.contains(&chunk.as_str()) { COMMON_WEIGHT } else { 1 }
+        };
+        self.size() * other.chunks.difference(&self.chunks).map(weight).sum::<usize>()
     }
 
     /// Returns a WebAssembly file that contains each module as a custom section named `module`.
@@ -56,7 +57,7 @@ pub(crate) fn merge_small(mut packs: Vec<Pack>) -> Vec<Pack> {
         let small = packs.remove(0);
         let waste = |other: &&mut Pack| small.waste_for(other) + other.waste_for(&small);
         let partner = packs.iter_mut().min_by_key(waste).expect("there is another pack");
-        partner.parts.extend(small.parts);
+        partner.chunks.extend(small.chunks);
         partner.modules.extend(small.modules);
     }
 }
@@ -65,15 +66,15 @@ pub(crate) fn merge_small(mut packs: Vec<Pack>) -> Vec<Pack> {
 mod tests {
     use super::*;
 
-    fn pack(parts: &[&str], size: usize) -> Pack {
+    fn pack(chunks: &[&str], size: usize) -> Pack {
         Pack {
-            parts: parts.iter().map(|part| (*part).to_owned()).collect(),
+            chunks: chunks.iter().map(|chunk| (*chunk).to_owned()).collect(),
             modules: vec![vec![0; size]],
         }
     }
 
     #[test]
-    fn a_small_module_joins_the_pack_that_its_parts_load_anyway() {
+    fn a_small_module_joins_the_pack_that_its_chunks_load_anyway() {
         let packs = merge_small(vec![
             pack(&["log", "run"], 120_000),
             pack(&["merkle", "gossip"], 300),
@@ -83,7 +84,7 @@ mod tests {
     }
 
     #[test]
-    fn a_common_part_is_spared_what_it_does_not_need() {
+    fn a_common_chunk_is_spared_what_it_does_not_need() {
         let packs = merge_small(vec![
             pack(&["input", "log", "run"], 120_000),
             pack(&["log", "run"], 30_000),

@@ -85,7 +85,7 @@ fn the_version_names_the_formats() {
     let (version, formats) = text.split_once('\n').expect("two lines");
     // Scripts read the beginning of the first line.
     assert!(version.starts_with(concat!("ringside ", env!("CARGO_PKG_VERSION"))), "{text}");
-    let named = "Formats: link 3, scenario 2 (reads 1), lesson 1, sweep 1, example 1";
+    let named = "Formats: link 3, scenario 2 (reads 1), lesson 1, sweep 1, example 1, lecture 1";
     assert_eq!(formats.trim_end(), named);
 }
 

@@ -52,7 +52,7 @@ const VIEWER: LayeredCrate = LayeredCrate {
     rows: &[
         &["drawing", "format", "snapshot_rate", "worker"],
         &["state"],
-        &["environment", "part"],
+        &["chunk", "environment"],
         &["effect"],
         &["message"],
         &["guide"],

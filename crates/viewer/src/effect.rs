@@ -2,7 +2,7 @@
 
 use ringside_language::text;
 
-use crate::part::Part;
+use crate::chunk::Chunk;
 use crate::state::history::HistoryEntry;
 use crate::state::notice::Notice;
 use crate::state::storage::StorageKey;
@@ -18,9 +18,9 @@ pub enum Effect {
     /// Sends [`BrowserMessage::Timer`](crate::BrowserMessage::Timer) after so many milliseconds. It replaces an earlier
     /// timer of the same kind.
     SetTimer(Timer, u32),
-    /// Loads the code of a part, and calls [`Viewer::install`](crate::Viewer::install) or sends
-    /// [`BrowserMessage::PartMissing`](crate::BrowserMessage::PartMissing).
-    LoadPart(Part),
+    /// Loads the code of a chunk, and calls [`Viewer::install`](crate::Viewer::install) or sends
+    /// [`BrowserMessage::ChunkMissing`](crate::BrowserMessage::ChunkMissing).
+    LoadChunk(Chunk),
     /// Changes the tab's history.
     History(HistoryEffect),
     /// Loads the app again.

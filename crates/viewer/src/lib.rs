@@ -30,6 +30,7 @@
 #![allow(missing_docs, reason = "above the core, a comment says only what the name cannot")]
 
 mod announcer;
+mod chunk;
 pub mod drawing;
 mod effect;
 mod environment;
@@ -39,7 +40,6 @@ mod message;
 mod model;
 pub mod modes;
 pub mod panels;
-mod part;
 pub mod pictures;
 pub mod runs;
 mod session;
@@ -50,6 +50,7 @@ pub mod views;
 pub mod worker;
 
 pub use announcer::Announcer;
+pub use chunk::Chunk;
 pub use effect::{Effect, HistoryEffect, Timer};
 pub use environment::{Clock, Deadline, Environment};
 pub use message::{
@@ -59,7 +60,6 @@ pub use message::{
 pub use model::{
     Feature, FoldedControls, LoadedFeature, Snapshot, StageLook, StateLine, ViewFrame, ViewModel,
 };
-pub use part::Part;
 pub use session::{Change, ReplayProgress, Session};
 pub use state::mechanism::Mechanism;
 pub use viewer::Viewer;

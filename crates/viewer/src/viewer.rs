@@ -3,7 +3,7 @@
 //! The screen is updated in two ways. Building a new view model from a *snapshot* of the run is costly, and happens
 //! only a few times a second. A *paint* redraws only what moves, and can happen in every animation frame.
 //!
-//! A *part* is a piece of the app's code that is downloaded on demand. It may contain a `Feature`. A *seek* moves
+//! A *chunk* is a piece of the app's code that is downloaded on demand. It may contain a `Feature`. A *seek* moves
 //! the run to another point of its timeline, and can take several frames.
 
 use std::any::Any;
@@ -16,12 +16,12 @@ use ringside_lab::twins::Companion;
 use ringside_lab::views::ring::ShownMessage;
 use ringside_lab::{Lab, Scenario};
 
+use crate::chunk::{Chunk, Loading};
 use crate::effect::{Effect, Timer};
 use crate::environment::{Clock, Environment};
 use crate::message::{BrowserMessage, Message, RunMessage, UrlMessage};
 use crate::model::{Feature, LoadedFeature, Snapshot, ViewModel};
 use crate::panels::readings;
-use crate::part::{Loading, Part};
 use crate::session::{Cause, Playback, Session};
 use crate::snapshot_rate::SnapshotRate;
 use crate::state::notice::Notice;
@@ -44,9 +44,9 @@ const REDUCED_MOTION_PAINT_INTERVAL_MS: f64 = 400.0;
 /// it returns `None`, and draw [`Viewer::model`] if it has changed.
 pub struct Viewer {
     session: Session,
-    features: Vec<(Part, LoadedFeature)>,
+    features: Vec<(Chunk, LoadedFeature)>,
     /// The messages for features that are not loaded yet, oldest first.
-    waiting_messages: Vec<(Part, Message)>,
+    waiting_messages: Vec<(Chunk, Message)>,
     /// The messages of the user's last action, if their code did not arrive. "Try again" sends them again.
     dropped_messages: Vec<Message>,
     /// The actions that wait for the end of a seek, oldest first.
@@ -70,7 +70,7 @@ struct AnimationLoop {
 
 impl Viewer {
     /// Starts the app with the run of a first visit. If the URL holds a run, that run is opened as soon as
-    /// [`Part::Navigation`] is installed.
+    /// [`Chunk::Navigation`] is installed.
     pub fn new(environment: Environment, clock: Clock) -> Self {
         let mut session = Session::new(environment, clock);
         let mut snapshot = Snapshot::new(&mut session);
@@ -217,20 +217,20 @@ impl Viewer {
         }
     }
 
-    /// Installs a part whose code has arrived, with its feature if it has one. The feature receives the messages that
+    /// Installs a chunk whose code has arrived, with its feature if it has one. The feature receives the messages that
     /// were queued for it.
-    pub fn install(&mut self, part: Part, feature: Option<LoadedFeature>) {
-        if self.session.parts.is_installed(part) {
+    pub fn install(&mut self, chunk: Chunk, feature: Option<LoadedFeature>) {
+        if self.session.chunks.is_installed(chunk) {
             return;
         }
-        self.session.parts.set(part, Loading::Installed);
+        self.session.chunks.set(chunk, Loading::Installed);
         if let Some(feature) = feature {
             // A lecture stands above what the other features show, and so stays the last.
-            let lecture = self.features.iter().position(|(other, _)| *other == Part::Lecture);
-            self.features.insert(lecture.unwrap_or(self.features.len()), (part, feature));
+            let lecture = self.features.iter().position(|(other, _)| *other == Chunk::Lecture);
+            self.features.insert(lecture.unwrap_or(self.features.len()), (chunk, feature));
         }
         for (recipient, message) in std::mem::take(&mut self.waiting_messages) {
-            if recipient == part {
+            if recipient == chunk {
                 self.session.post(message);
                 self.dispatch();
             } else {
@@ -320,8 +320,10 @@ impl Viewer {
     /// requests the feature's code.
     fn deliver(&mut self, message: Message) {
         match message {
-            Message::Browser(BrowserMessage::PartMissing(part)) => self.drop_waiting_messages(part),
-            Message::Browser(BrowserMessage::RetryParts) => {
+            Message::Browser(BrowserMessage::ChunkMissing(chunk)) => {
+                self.drop_waiting_messages(chunk);
+            }
+            Message::Browser(BrowserMessage::RetryChunks) => {
                 self.session.inbox.extend(self.dropped_messages.drain(..));
                 self.features.iter_mut().for_each(|(_, feature)| feature.state.on_retry());
             }
@@ -329,13 +331,13 @@ impl Viewer {
         }
         // An action must not overtake a reset that waits for its code, because the reset would undo it.
         let is_reset =
-            |(_, earlier): &(Part, Message)| matches!(earlier, Message::Run(RunMessage::Reset));
+            |(_, earlier): &(Chunk, Message)| matches!(earlier, Message::Run(RunMessage::Reset));
         if message.acts_on_cluster() && self.waiting_messages.iter().any(is_reset) {
-            self.waiting_messages.push((Part::Navigation, message));
+            self.waiting_messages.push((Chunk::Navigation, message));
             return;
         }
-        let Some((part, message)) = self.session.handle(message) else { return };
-        if let Some((_, feature)) = self.features.iter_mut().find(|(other, _)| *other == part) {
+        let Some((chunk, message)) = self.session.handle(message) else { return };
+        if let Some((_, feature)) = self.features.iter_mut().find(|(other, _)| *other == chunk) {
             feature.deliver(&mut self.session, message);
         } else {
             if matches!(message, Message::Run(RunMessage::UrlChanged { .. })) {
@@ -349,29 +351,29 @@ impl Viewer {
                     _ => true,
                 });
             }
-            self.waiting_messages.push((part, message));
-            self.session.load_part(part);
+            self.waiting_messages.push((chunk, message));
+            self.session.load_chunk(chunk);
         }
     }
 
-    /// Drops the messages that wait for a part that could not be downloaded, and tells the user.
-    fn drop_waiting_messages(&mut self, part: Part) {
-        let dropped = self.waiting_messages.extract_if(.., |(recipient, _)| *recipient == part);
+    /// Drops the messages that wait for a chunk that could not be downloaded, and tells the user.
+    fn drop_waiting_messages(&mut self, chunk: Chunk) {
+        let dropped = self.waiting_messages.extract_if(.., |(recipient, _)| *recipient == chunk);
         let dropped: Vec<Message> = dropped.map(|(_, message)| message).collect();
         // Without the navigation code, a pending change of the URL will never be followed.
-        self.session.url_state.is_navigation_pending &= part != Part::Navigation;
-        let is_story_waiting = part == Part::Navigation
+        self.session.url_state.is_navigation_pending &= chunk != Chunk::Navigation;
+        let is_story_waiting = chunk == Chunk::Navigation
             && matches!(self.session.playback, Playback::PreparingStory(..));
         if is_story_waiting {
             self.session.close_story();
         }
-        // `Part::Url` only saves the run in the URL, so its failure gets no notice: the user did not ask for the save,
+        // `Chunk::Url` only saves the run in the URL, so its failure gets no notice: the user did not ask for the save,
         // and the next change of the run tries again.
-        let is_action_dropped = !dropped.is_empty() && part != Part::Url;
+        let is_action_dropped = !dropped.is_empty() && chunk != Chunk::Url;
         self.dropped_messages.extend(dropped.into_iter().filter(Message::is_action));
-        // `Part::Overlays` is loaded once, at the first input. A reload at that moment has no actions to lose.
-        if is_story_waiting || is_action_dropped || part == Part::Overlays {
-            self.session.notify_while(Notice::missing_code(), Cause::MissingCode(Some(part)));
+        // `Chunk::Overlays` is loaded once, at the first input. A reload at that moment has no actions to lose.
+        if is_story_waiting || is_action_dropped || chunk == Chunk::Overlays {
+            self.session.notify_while(Notice::missing_code(), Cause::MissingCode(Some(chunk)));
         }
     }
 
@@ -430,7 +432,7 @@ impl Viewer {
         self.model = Rc::new(ViewModel::new(&self.session, snapshot));
         self.session.is_view_model_outdated = false;
         self.session.schedule_url_save();
-        self.session.load_required_parts();
+        self.session.load_required_chunks();
     }
 
     fn is_paint_due(&self, now_ms: f64, has_new_snapshot: bool) -> bool {

@@ -8,10 +8,10 @@ use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::{RingPictureKind, ViewKind};
-use ringside_viewer::{FoldedControls, Message, Part, ViewModel};
+use ringside_viewer::{Chunk, FoldedControls, Message, ViewModel};
 use yew::prelude::*;
 
-use super::part;
+use super::chunk;
 use crate::browser::url;
 use crate::runtime::Runtime;
 use crate::shell::controls::{
@@ -29,16 +29,16 @@ use crate::widgets::set_marks;
 pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
     set_marks(&model.snapshot.value_marks);
     if model.embedding == Some(Embedding::SecondWindow) {
-        return part(runtime, model, Part::SecondWindow);
+        return chunk(runtime, model, Chunk::SecondWindow);
     }
     if model.guide.is_in_incident() {
-        return screen(runtime, model, Part::Incident);
+        return screen(runtime, model, Chunk::Incident);
     }
     if model.guide.teach_page().is_some() {
-        return screen(runtime, model, Part::Teach);
+        return screen(runtime, model, Chunk::Teach);
     }
     if model.guide.is_in_puzzle() {
-        return screen(runtime, model, Part::Puzzles);
+        return screen(runtime, model, Chunk::Puzzles);
     }
     if let Some(embedding) = model.embedding {
         return embedded(runtime, model, embedding);
@@ -66,9 +66,9 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
             .then_some("hides-quorum"),
     );
     let own_caption = match model.guide.lesson() {
-        Some(_) => runtime.render(Part::LessonCaption, model),
+        Some(_) => runtime.render(Chunk::LessonCaption, model),
         None if model.has_outline() && story.is_none() => {
-            runtime.render(Part::LectureCaption, model)
+            runtime.render(Chunk::LectureCaption, model)
         }
         None => None,
     };
@@ -88,17 +88,17 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
                 </div>
             </main>
             if has_store && !has_stage_bar { { time_line(runtime, model) } }
-            if has_stage_bar { { part(runtime, model, Part::Stage) } } else { { runtime.render(Part::Stage, model) } }
+            if has_stage_bar { { chunk(runtime, model, Chunk::Stage) } } else { { runtime.render(Chunk::Stage, model) } }
         </div>
     }
 }
 
-/// Renders a part that fills the window. Until it is there, the top bar stays.
-fn screen(runtime: &Runtime, model: &ViewModel, name: Part) -> Html {
+/// Renders a chunk that fills the window. Until it is there, the top bar stays.
+fn screen(runtime: &Runtime, model: &ViewModel, name: Chunk) -> Html {
     if model.is_ready(name) || model.embedding.is_some() {
-        return part(runtime, model, name);
+        return chunk(runtime, model, name);
     }
-    html! { <div class="awaited-screen">{ waiting_bar(runtime, model) }{ part(runtime, model, name) }</div> }
+    html! { <div class="awaited-screen">{ waiting_bar(runtime, model) }{ chunk(runtime, model, name) }</div> }
 }
 
 /// Renders the caption and the picture. An embedded run also has the timeline, and the requests if they are allowed.
@@ -109,11 +109,11 @@ fn embedded(runtime: &Runtime, model: &ViewModel, embedding: Embedding) -> Html 
             { sentence(runtime, model, Html::default()) }
             <div class="view-body">{ picture(runtime, model) }</div>
             if model.is_presenting_lecture() && model.guide.has_lesson_card() {
-                <div class="card side-panel lesson-card">{ part(runtime, model, Part::Lessons) }</div>
+                <div class="card side-panel lesson-card">{ chunk(runtime, model, Chunk::Lessons) }</div>
             }
             <div class="embedded-bar">
                 if model.snapshot.example.is_some() {
-                    { part(runtime, model, Part::Example) }
+                    { chunk(runtime, model, Chunk::Example) }
                 } else {
                     if embedding == Embedding::Interactive && !(model.is_presenting_lecture() && model.is_lesson_shown()) {
                         { requests(model) }
@@ -125,7 +125,7 @@ fn embedded(runtime: &Runtime, model: &ViewModel, embedding: Embedding) -> Html 
             </div>
             { notices(runtime, model) }
             if let Some(panel @ SidePanel::Node) = model.layout.panel {
-                <PanelFrame {panel}>{ part(runtime, model, Part::Panel(panel)) }</PanelFrame>
+                <PanelFrame {panel}>{ chunk(runtime, model, Chunk::Panel(panel)) }</PanelFrame>
             }
         </main>
     }
@@ -134,22 +134,22 @@ fn embedded(runtime: &Runtime, model: &ViewModel, embedding: Embedding) -> Html 
 fn picture(runtime: &Runtime, model: &ViewModel) -> Html {
     let ring_part = match model.layout.ring_picture {
         RingPictureKind::OneKey => None,
-        RingPictureKind::AllKeys => Some(Part::AllKeys),
-        RingPictureKind::Ranges => Some(Part::Ranges),
+        RingPictureKind::AllKeys => Some(Chunk::AllKeys),
+        RingPictureKind::Ranges => Some(Chunk::Ranges),
     };
     // "One key" stays while the code of another picture is loading.
     let ring_part =
-        ring_part.filter(|part| model.is_ready(*part) || model.has_download_failed(*part));
+        ring_part.filter(|chunk| model.is_ready(*chunk) || model.has_download_failed(*chunk));
     match model.layout.view {
         _ if model.snapshot.lecture.as_ref().is_some_and(|lecture| lecture.slide.is_some()) => {
-            part(runtime, model, Part::LectureSlide)
+            chunk(runtime, model, Chunk::LectureSlide)
         }
-        _ if !model.has_picture() => part(runtime, model, Part::Illustration),
-        ViewKind::Ring if let Some(ring_part) = ring_part => part(runtime, model, ring_part),
+        _ if !model.has_picture() => chunk(runtime, model, Chunk::Illustration),
+        ViewKind::Ring if let Some(ring_part) = ring_part => chunk(runtime, model, ring_part),
         ViewKind::Ring => {
-            runtime.render(Part::RingMotion, model).unwrap_or_else(|| ring(runtime, model))
+            runtime.render(Chunk::RingMotion, model).unwrap_or_else(|| ring(runtime, model))
         }
-        view => part(runtime, model, Part::View(view)),
+        view => chunk(runtime, model, Chunk::View(view)),
     }
 }
 
@@ -157,19 +157,19 @@ fn picture(runtime: &Runtime, model: &ViewModel) -> Html {
 fn side(runtime: &Runtime, model: &ViewModel) -> Html {
     let panel = model.shown_panel();
     if model.shows_editor() && panel.is_none() {
-        return part(runtime, model, Part::Example);
+        return chunk(runtime, model, Chunk::Example);
     }
     html! {
         <div class="side">
             if !model.has_stage_bar() { { controls(runtime, model) } }
             if model.guide.has_lesson_card() {
-                <div class="card side-panel lesson-card" hidden={panel.is_some()}>{ part(runtime, model, Part::Lessons) }</div>
+                <div class="card side-panel lesson-card" hidden={panel.is_some()}>{ chunk(runtime, model, Chunk::Lessons) }</div>
             }
             // The script neither takes the focus nor scrolls a phone away from the picture.
             if let Some(panel @ SidePanel::Script) = panel {
-                { part(runtime, model, Part::Panel(panel)) }
+                { chunk(runtime, model, Chunk::Panel(panel)) }
             } else if let Some(panel) = panel {
-                <PanelFrame {panel}>{ part(runtime, model, Part::Panel(panel)) }</PanelFrame>
+                <PanelFrame {panel}>{ chunk(runtime, model, Chunk::Panel(panel)) }</PanelFrame>
             }
         </div>
     }

@@ -1,4 +1,4 @@
-//! Styles that are loaded with a part of the app, and not with the first screen.
+//! Styles that are loaded with a chunk of the app, and not with the first screen.
 
 use std::cell::RefCell;
 
@@ -31,7 +31,7 @@ pub(crate) fn add(styles: &'static str) {
     let (Some(adopted), Ok(sheet)) = (adopted, CssStyleSheet::new()) else { return };
     if sheet.replace_sync(styles).is_ok() {
         adopted.push(&sheet);
-        // A browser that can't do it shows the part without its styles.
+        // A browser that can't do it shows the chunk without its styles.
         let _ = Reflect::set(&document, &ADOPTED.into(), &adopted);
     }
 }

@@ -4,12 +4,12 @@ use gloo::timers::callback::Timeout;
 use ringside_viewer::modes::lecture::LectureMessage;
 use ringside_viewer::state::storage::{StorageKey, with_line};
 use ringside_viewer::worker::WorkerKind;
-use ringside_viewer::{BrowserMessage, Effect, Message, Part, WindowMessage};
+use ringside_viewer::{BrowserMessage, Chunk, Effect, Message, WindowMessage};
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen_futures::spawn_local;
 
-use super::{PartCode, Runtime};
+use super::{ChunkCode, Runtime};
 use crate::browser::workers::Failure;
 use crate::browser::{history, memory, storage, url, windows, workers};
 
@@ -27,10 +27,10 @@ impl Runtime {
                     Timeout::new(after_ms, move || runtime.send(BrowserMessage::Timer(timer)));
                 self.0.timers.borrow_mut()[timer as usize] = Some(timeout);
             }
-            Effect::LoadPart(part) => spawn_local(async move {
-                match (runtime.0.load_part)(part).await {
-                    Ok(code) => runtime.install(part, code),
-                    Err(_) => runtime.report_missing(BrowserMessage::PartMissing(part)),
+            Effect::LoadChunk(chunk) => spawn_local(async move {
+                match (runtime.0.load_chunk)(chunk).await {
+                    Ok(code) => runtime.install(chunk, code),
+                    Err(_) => runtime.report_missing(BrowserMessage::ChunkMissing(chunk)),
                 }
             }),
             Effect::History(effect) => {
@@ -67,9 +67,9 @@ impl Runtime {
         }
     }
 
-    pub(super) fn install(&self, part: Part, code: PartCode) {
-        self.0.renderers.borrow_mut().extend(code.render.map(|render| (part, render)));
-        self.0.viewer.borrow_mut().install(part, code.feature);
+    pub(super) fn install(&self, chunk: Chunk, code: ChunkCode) {
+        self.0.renderers.borrow_mut().extend(code.render.map(|render| (chunk, render)));
+        self.0.viewer.borrow_mut().install(chunk, code.feature);
         self.flush();
     }
 

@@ -10,7 +10,7 @@ use std::rc::{Rc, Weak};
 
 use gloo::timers::callback::Timeout;
 use ringside_viewer::worker::WorkerKind;
-use ringside_viewer::{LoadedFeature, Message, Part, Timer, ViewModel, Viewer};
+use ringside_viewer::{Chunk, LoadedFeature, Message, Timer, ViewModel, Viewer};
 use wasm_bindgen::closure::Closure;
 use web_sys::Performance;
 use yew::{Callback, Html, hook, use_context};
@@ -18,11 +18,11 @@ use yew::{Callback, Html, hook, use_context};
 use crate::browser::workers::Bridge;
 use crate::lazy::Loading;
 
-/// A function that renders a lazily loaded part of the app from the view model.
+/// A function that renders a lazily loaded chunk of the app from the view model.
 pub(crate) type Render = fn(&Runtime, &ViewModel) -> Html;
 
-/// The code of a lazily loaded part of the app: a feature for the viewer, a render function, or both.
-pub(crate) struct PartCode {
+/// The code of a lazily loaded chunk of the app: a feature for the viewer, a render function, or both.
+pub(crate) struct ChunkCode {
     pub(crate) feature: Option<LoadedFeature>,
     pub(crate) render: Option<Render>,
 }
@@ -46,10 +46,10 @@ type ModelSubscription = (Rc<ViewModel>, Callback<Rc<ViewModel>>);
 
 struct RuntimeState {
     viewer: RefCell<Viewer>,
-    /// Starts to download the code of a lazily loaded part.
-    load_part: fn(Part) -> Loading<PartCode>,
-    /// The render functions of the parts that are loaded.
-    renderers: RefCell<Vec<(Part, Render)>>,
+    /// Starts to download the code of a lazily loaded chunk.
+    load_chunk: fn(Chunk) -> Loading<ChunkCode>,
+    /// The render functions of the chunks that are loaded.
+    renderers: RefCell<Vec<(Chunk, Render)>>,
     /// Yew's subscription to view models, or `None` until `subscribe` is called.
     subscription: RefCell<Option<ModelSubscription>>,
     painters: RefCell<Vec<Weak<dyn Painter>>>,
@@ -128,10 +128,10 @@ impl Runtime {
         self.read(read)
     }
 
-    /// Renders a lazily loaded part. Returns `None` if the part is not loaded yet, or has no render function.
-    pub(crate) fn render(&self, part: Part, model: &ViewModel) -> Option<Html> {
+    /// Renders a lazily loaded chunk. Returns `None` if the chunk is not loaded yet, or has no render function.
+    pub(crate) fn render(&self, chunk: Chunk, model: &ViewModel) -> Option<Html> {
         let renderers = self.0.renderers.borrow();
-        let (_, render) = renderers.iter().find(|(loaded_part, _)| *loaded_part == part)?;
+        let (_, render) = renderers.iter().find(|(loaded_chunk, _)| *loaded_chunk == chunk)?;
         Some(render(self, model))
     }
 

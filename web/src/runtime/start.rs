@@ -8,11 +8,11 @@ use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::runs::url::UrlMessage;
 use ringside_viewer::state::language::Language;
 use ringside_viewer::state::storage::{Storage, StorageKey};
-use ringside_viewer::{BrowserMessage, Environment, Message, Part, Viewer};
+use ringside_viewer::{BrowserMessage, Chunk, Environment, Message, Viewer};
 use wasm_bindgen_futures::spawn_local;
 use web_sys::MediaQueryList;
 
-use super::{PartCode, Runtime, RuntimeState, clock_ms};
+use super::{ChunkCode, Runtime, RuntimeState, clock_ms};
 use crate::browser::{double_click, history, storage, url, windows, workers};
 use crate::lazy::{Loading, Missing};
 use crate::translations::LanguageFile;
@@ -25,23 +25,25 @@ const REDUCED_MOTION: &str = "(prefers-reduced-motion: reduce)";
 const INPUTS: [&str; 5] = ["pointermove", "pointerdown", "keydown", "focusin", "dragenter"];
 
 impl Runtime {
-    /// Loads the language and what the address needs, and starts the viewer. `load_part` loads the code of a part.
+    /// Loads the language and what the address needs, and starts the viewer. `load_chunk` loads the code of a chunk.
     ///
     /// # Errors
     ///
     /// The address holds a run, and the code that opens it did not arrive.
-    pub(crate) async fn start(load_part: fn(Part) -> Loading<PartCode>) -> Result<Self, Missing> {
+    pub(crate) async fn start(
+        load_chunk: fn(Chunk) -> Loading<ChunkCode>,
+    ) -> Result<Self, Missing> {
         let mut environment = environment();
         let has_run = environment.first_fragment().is_some();
         if has_run {
             // This only fetches the file while the language is loading. No text is read before that.
-            spawn_local(async move { _ = load_part(Part::Navigation).await });
+            spawn_local(async move { _ = load_chunk(Chunk::Navigation).await });
         }
         load_language(&mut environment).await;
-        let navigation = if has_run { Some(load_part(Part::Navigation).await?) } else { None };
+        let navigation = if has_run { Some(load_chunk(Chunk::Navigation).await?) } else { None };
         let runtime = Self(Rc::new(RuntimeState {
             viewer: RefCell::new(Viewer::new(environment, Rc::new(clock_ms))),
-            load_part,
+            load_chunk,
             renderers: RefCell::default(),
             subscription: RefCell::default(),
             painters: RefCell::default(),
@@ -52,7 +54,7 @@ impl Runtime {
             workers: RefCell::default(),
         }));
         if let Some(navigation) = navigation {
-            runtime.install(Part::Navigation, navigation);
+            runtime.install(Chunk::Navigation, navigation);
         }
         runtime.listen();
         double_click::ignore_second_clicks();
@@ -68,7 +70,7 @@ impl Runtime {
         // Not every browser has both events for a link that is entered into the address bar.
         on("popstate", Self::report_url);
         on("hashchange", Self::report_url);
-        on("online", |runtime| runtime.send(BrowserMessage::RetryParts));
+        on("online", |runtime| runtime.send(BrowserMessage::RetryChunks));
         on("offline", |runtime| runtime.send(BrowserMessage::PageReachable(false)));
         on("pagehide", |runtime| {
             // To navigate, Firefox may stop a frame halfway. That frame then never releases the viewer.

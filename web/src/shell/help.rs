@@ -3,7 +3,7 @@
 use ringside_lab::formats;
 use ringside_language::text;
 use ringside_planning::sweep;
-use ringside_teaching::{example, lesson};
+use ringside_teaching::{example, lecture, lesson};
 use ringside_viewer::LayoutMessage;
 use ringside_viewer::state::key_settings::KeySettings;
 use ringside_viewer::state::view::ViewKind;
@@ -61,7 +61,7 @@ pub(crate) fn Help(props: &HelpProps) -> Html {
                         { text!("Licences of the libraries in this app") }
                     </a>
                 </div>
-                <p class="empty">{ format!("Ringside {}. {}", version(), formats(lesson::FORMAT, sweep::SHARD_FORMAT, example::FORMAT)) }</p>
+                <p class="empty">{ format!("Ringside {}. {}", version(), formats(lesson::FORMAT, sweep::SHARD_FORMAT, example::FORMAT, lecture::FORMAT)) }</p>
             </Modal>
     }
 }

@@ -9,7 +9,7 @@ use ringside_viewer::state::notice::Notice;
 use ringside_viewer::state::puzzle_address;
 use ringside_viewer::state::theme::Theme;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{LayoutMessage, Message, Part, StageLook, ViewModel, WindowMessage};
+use ringside_viewer::{Chunk, LayoutMessage, Message, StageLook, ViewModel, WindowMessage};
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
@@ -75,7 +75,7 @@ pub(super) fn more(runtime: &Runtime) -> Html {
 
 /// Renders the button "Share", which puts the link on the clipboard, and its menu with the other ways to share.
 pub(crate) fn share_button(runtime: &Runtime, model: &ViewModel) -> Html {
-    let contents = runtime.render(Part::Share, model).unwrap_or_else(|| text!("Loading…").into());
+    let contents = runtime.render(Chunk::Share, model).unwrap_or_else(|| text!("Loading…").into());
     html! {
         <>
             <button type="button" class="bar-share" title={text!("Copy link")} popovertarget={SHARE_MENU}

@@ -65,7 +65,7 @@ fn replay(runtime: &Runtime, progress: ReplayProgress, is_skip: bool) -> Html {
 pub(crate) fn retry_buttons(runtime: &Runtime, model: &ViewModel) -> Html {
     html! {
         <>
-            <button type="button" onclick={runtime.send_callback(BrowserMessage::RetryParts)}>{ text!("Try again") }</button>
+            <button type="button" onclick={runtime.send_callback(BrowserMessage::RetryChunks)}>{ text!("Try again") }</button>
             if model.can_reload {
                 <button type="button" title={text!("The app may have been updated.")} onclick={runtime.send_callback(BrowserMessage::Reload)}>{ text!("Reload") }</button>
             }

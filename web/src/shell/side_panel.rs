@@ -3,7 +3,7 @@
 use ringside_language::text;
 use ringside_viewer::state::layout::{Layout, SidePanel, StalenessChart};
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{LayoutMessage, Part};
+use ringside_viewer::{Chunk, LayoutMessage};
 use yew::prelude::*;
 
 use crate::runtime::use_runtime;
@@ -27,7 +27,7 @@ pub(crate) fn PanelFrame(PanelFrameProps { panel, children }: &PanelFrameProps) 
     // On a phone, the panel lies below the picture. Their heights are known only once their code has loaded.
     let model = runtime.model();
     let are_ready =
-        [Part::Panel(*panel), Part::View(model.layout.view)].map(|part| model.is_ready(part));
+        [Chunk::Panel(*panel), Chunk::View(model.layout.view)].map(|part| model.is_ready(part));
     use_effect_with((frame.clone(), *panel, node, are_ready), |(frame, ..)| reveal(frame.cast()));
     html! {
         <div ref={frame} class="card side-panel" role="group" aria-label={panel.title()} tabindex="-1" {onkeydown}>

@@ -50,7 +50,7 @@ pub(crate) struct LossCause {
 
 /// What had become of a write at one node, at some moment.
 #[derive(Clone, Copy)]
-pub(crate) enum Arrival {
+pub(crate) enum WriteFate {
     /// The node had stored the write at this time. A later version may have replaced the write since.
     Stored(Instant),
     /// The node had stored the write, and then lost its disk.
@@ -71,7 +71,7 @@ pub(crate) fn arrivals(
     lab: &Lab,
     write: &OperationRecord,
     nodes: impl Iterator<Item = (NodeId, u64)>,
-) -> Vec<(NodeId, Arrival)> {
+) -> Vec<(NodeId, WriteFate)> {
     let entries = entries_of(lab, write.request);
     let arrival = |node, before_entry| {
         arrival_if_stored(lab, write, node, before_entry)
@@ -86,7 +86,7 @@ impl OperationAnalysis<'_> {
         &self,
         lab: &Lab,
         write: &OperationRecord,
-    ) -> Vec<(NodeId, Arrival)> {
+    ) -> Vec<(NodeId, WriteFate)> {
         let entries = entries_of(lab, self.operation.request);
         let answer_entry_number = |node| {
             let answer = entries.iter().find(|entry| is_answer_of(entry, node));
@@ -102,7 +102,7 @@ pub(crate) fn arrival_before_sibling(
     lab: &Lab,
     earlier: &OperationRecord,
     later: &OperationRecord,
-) -> Option<(NodeId, Arrival)> {
+) -> Option<(NodeId, WriteFate)> {
     let first = later.stored.iter().find(|stored| !stored.is_hint)?;
     arrivals(lab, earlier, [(first.node, first.time.number)].into_iter()).pop()
 }
@@ -136,40 +136,41 @@ fn arrival_if_stored(
     write: &OperationRecord,
     node: NodeId,
     before_entry: u64,
-) -> Option<Arrival> {
+) -> Option<WriteFate> {
     let stored = write.stored.iter().rfind(|stored| {
         stored.node == node && !stored.is_hint && stored.time.number < before_entry
     })?;
     let wipe = last_intervention(lab, before_entry, &|change| change == Transition::Wipe(node));
     Some(match wipe {
         Some(wipe) if wipe.number > stored.time.number => {
-            Arrival::Wiped { stored: stored.time.at, wiped: wipe.at }
+            WriteFate::Wiped { stored: stored.time.at, wiped: wipe.at }
         }
-        _ => Arrival::Stored(stored.time.at),
+        _ => WriteFate::Stored(stored.time.at),
     })
 }
 
 /// Finds why `node` had not stored a write. `entries` are the write's journal entries.
-fn arrival_if_not_stored(lab: &Lab, entries: &[&Entry], node: NodeId) -> Arrival {
+fn arrival_if_not_stored(lab: &Lab, entries: &[&Entry], node: NodeId) -> WriteFate {
     let is_write = |message: &Envelope| {
         message.kind == MessageKind::Write && message.to == Endpoint::Node(node)
     };
     if let Some(delivery) = latest_delivery(lab, entries, &is_write) {
-        return Arrival::Undelivered(delivery);
+        return WriteFate::Undelivered(delivery);
     }
-    let mut arrival = Arrival::Unknown;
+    let mut arrival = WriteFate::Unknown;
     for entry in entries {
         let EntryKind::Node { node: coordinator, event } = &entry.kind else { continue };
         match event {
             Event::Hinting { target, holder, .. } if *target == node => {
-                return Arrival::Hinted {
+                return WriteFate::Hinted {
                     coordinator: *coordinator,
                     holder: *holder,
                     at: entry.at,
                 };
             }
             Event::Coordinating { asked, .. } => {
-                arrival = if asked.contains(&node) { Arrival::Unknown } else { Arrival::NotAsked };
+                arrival =
+                    if asked.contains(&node) { WriteFate::Unknown } else { WriteFate::NotAsked };
             }
             _ => {}
         }

@@ -5,11 +5,11 @@ use ringside_language::text;
 use super::LINK_FORMAT;
 use crate::scenario;
 
-/// Returns the formats that this program writes, and the earlier ones that it reads, in words. Those of lessons, of parts
-/// of a sweep and of typed examples are their crates'.
-pub fn formats(lesson: u32, sweep: u32, example: u32) -> String {
+/// Returns the formats that this program writes, and the earlier ones that it reads, in words. The arguments are the formats
+/// that the crates above `lab` define.
+pub fn formats(lesson: u32, sweep: u32, example: u32, lecture: u32) -> String {
     text!(
-        "Formats: link {link}, scenario {scenario} (reads {oldest}), lesson {lesson}, sweep {sweep}, example {example}",
+        "Formats: link {link}, scenario {scenario} (reads {oldest}), lesson {lesson}, sweep {sweep}, example {example}, lecture {lecture}",
         link = LINK_FORMAT,
         scenario = scenario::FORMAT,
         oldest = scenario::OLDEST_FORMAT,

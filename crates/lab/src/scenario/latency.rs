@@ -34,24 +34,24 @@ pub enum LatencyModel {
         shape: f64,
     },
     /// One of several models for each delay, by weight.
-    Mixture(Vec<Part>),
+    Mixture(Vec<MixtureComponent>),
 }
 
-/// One part of a mixture.
+/// One component of a mixture.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Part {
-    /// The weight of this part against the other parts.
+pub struct MixtureComponent {
+    /// The weight of this component against the others.
     pub weight: f64,
     /// The model.
-    pub latency: PartModel,
+    pub latency: ComponentModel,
 }
 
-/// The model of a part of a mixture: any model but a mixture. Nested mixtures in a shared link could
+/// The model of a component of a mixture: any model but a mixture. Nested mixtures in a shared link could
 /// otherwise overflow the stack that reads them.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
-pub enum PartModel {
+pub enum ComponentModel {
     /// See [`LatencyModel::Constant`].
     Constant(Duration),
     /// See [`LatencyModel::Uniform`].
@@ -75,13 +75,13 @@ pub enum PartModel {
     },
 }
 
-impl From<&PartModel> for LatencyModel {
-    fn from(part: &PartModel) -> Self {
+impl From<&ComponentModel> for LatencyModel {
+    fn from(part: &ComponentModel) -> Self {
         match *part {
-            PartModel::Constant(delay) => Self::Constant(delay),
-            PartModel::Uniform { min, max } => Self::Uniform { min, max },
-            PartModel::Exponential { mean } => Self::Exponential { mean },
-            PartModel::Pareto { scale, shape } => Self::Pareto { scale, shape },
+            ComponentModel::Constant(delay) => Self::Constant(delay),
+            ComponentModel::Uniform { min, max } => Self::Uniform { min, max },
+            ComponentModel::Exponential { mean } => Self::Exponential { mean },
+            ComponentModel::Pareto { scale, shape } => Self::Pareto { scale, shape },
         }
     }
 }
@@ -121,7 +121,7 @@ impl LatencyModel {
     }
 }
 
-fn mixture(parts: &[Part]) -> Result<Latency, ScenarioError> {
+fn mixture(parts: &[MixtureComponent]) -> Result<Latency, ScenarioError> {
     if parts.len() > MAX_PARTS {
         let reason = text!(
             "{count} parts, but the maximum is {MOST_PARTS}",
@@ -130,7 +130,7 @@ fn mixture(parts: &[Part]) -> Result<Latency, ScenarioError> {
         );
         return Err(ScenarioError::new("", reason));
     }
-    let part = |(index, part): (usize, &Part)| {
+    let part = |(index, part): (usize, &MixtureComponent)| {
         let latency = LatencyModel::from(&part.latency).to_latency();
         let latency = latency.map_err(|error| error.within("latency").within(format!("[{index}]")));
         latency.map(|latency| (part.weight, latency))

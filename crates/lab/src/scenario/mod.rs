@@ -38,7 +38,7 @@ pub use command::{Command, CommandKind, DirectedLink};
 pub use error::{ErrorLocation, ScenarioError};
 pub use json::{duplicate_field_warnings, is_json_object, read_json};
 pub use keys::DeclaredKey;
-pub use latency::{LatencyModel, Part, PartModel};
+pub use latency::{ComponentModel, LatencyModel, MixtureComponent};
 pub use legs::{LegModels, Legs};
 pub(crate) use migrate::OLDEST_FORMAT;
 pub use names::{LONGEST_NODE_NAME, LONGEST_PERSON_NAME, check_name};

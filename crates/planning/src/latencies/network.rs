@@ -6,7 +6,9 @@ use ringside_store::Duration;
 
 use super::{Coordinators, Model, Models};
 use ringside_lab::format::duration;
-use ringside_lab::scenario::{LatencyModel, LegModels, Legs, MAX_DURATION, Part, PartModel};
+use ringside_lab::scenario::{
+    ComponentModel, LatencyModel, LegModels, Legs, MAX_DURATION, MixtureComponent,
+};
 
 /// The quantiles between which a distribution is interpolated linearly. They give 16 intervals, the maximum for a
 /// mixture, and are denser in the tail. The last quantile is below 1, because some tails are unbounded.
@@ -92,7 +94,7 @@ fn model(delay: &Delay) -> LatencyModel {
         && parts.len() < KNOTS.len()
     {
         let part = |(weight, part): &(f64, Delay)| {
-            Some(Part { weight: *weight, latency: part_model(part)? })
+            Some(MixtureComponent { weight: *weight, latency: part_model(part)? })
         };
         if let Some(parts) = parts.iter().map(part).collect() {
             return LatencyModel::Mixture(parts);
@@ -103,34 +105,39 @@ fn model(delay: &Delay) -> LatencyModel {
 }
 
 /// Returns the model of a distribution, or `None` if it is a table or a mixture.
-fn part_model(delay: &Delay) -> Option<PartModel> {
+fn part_model(delay: &Delay) -> Option<ComponentModel> {
     // A mean or a scale of zero would be invalid.
     let positive = |ms: f64| duration(ms).max(Duration::from_us(1));
     Some(match *delay {
-        Delay::Constant { ms } => PartModel::Constant(duration(ms)),
+        Delay::Constant { ms } => ComponentModel::Constant(duration(ms)),
         Delay::Uniform { min_ms, max_ms } => {
-            PartModel::Uniform { min: duration(min_ms), max: duration(max_ms) }
+            ComponentModel::Uniform { min: duration(min_ms), max: duration(max_ms) }
         }
-        Delay::Exponential { mean_ms } => PartModel::Exponential { mean: positive(mean_ms) },
-        Delay::Pareto { scale_ms, shape } => PartModel::Pareto { scale: positive(scale_ms), shape },
+        Delay::Exponential { mean_ms } => ComponentModel::Exponential { mean: positive(mean_ms) },
+        Delay::Pareto { scale_ms, shape } => {
+            ComponentModel::Pareto { scale: positive(scale_ms), shape }
+        }
         Delay::Mixture(_) | Delay::Table(_) => return None,
     })
 }
 
 /// Approximates a delay by one uniform distribution between each pair of neighbouring [`KNOTS`].
-fn piecewise_uniform(delay: &Delay) -> Vec<Part> {
+fn piecewise_uniform(delay: &Delay) -> Vec<MixtureComponent> {
     parts_between(&KNOTS, &KNOTS.map(|share| quantile(delay, share)))
 }
 
 /// Returns a uniform distribution between each pair of neighbouring quantiles, whose delays are `ends`.
-fn parts_between(knots: &[f64], ends: &[Duration]) -> Vec<Part> {
+fn parts_between(knots: &[f64], ends: &[Duration]) -> Vec<MixtureComponent> {
     let shares = knots.windows(2).map(|knots| knots[1] - knots[0]);
     let part = |(weight, ends): (f64, &[Duration])| {
         let min = ends[0];
         let max = ends[1];
-        let latency =
-            if min == max { PartModel::Constant(min) } else { PartModel::Uniform { min, max } };
-        Part { weight, latency }
+        let latency = if min == max {
+            ComponentModel::Constant(min)
+        } else {
+            ComponentModel::Uniform { min, max }
+        };
+        MixtureComponent { weight, latency }
     };
     shares.zip(ends.windows(2)).map(part).collect()
 }

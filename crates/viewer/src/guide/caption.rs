@@ -6,7 +6,7 @@ use ringside_lab::views::ring::Caption;
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::Figure;
 
-use super::{Guide, OpenLesson, Phase, Slide, State, StoryState};
+use super::{Guide, OpenLesson, Phase, ShownQuestion, State, StoryState};
 
 /// The caption as the app shows it. All its texts are in the user's language.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -79,8 +79,8 @@ impl ShownCaption {
 impl Guide {
     /// Returns the caption to show. `view_caption` describes the open view, and `title` is the scenario's title.
     pub(crate) fn caption(&self, view_caption: Caption, title: &str) -> ShownCaption {
-        if let Some(slide) = self.question() {
-            return slide_caption(slide);
+        if let Some(shown_question) = self.question() {
+            return question_caption(shown_question);
         }
         match (&self.state, self.story()) {
             (State::Lesson(OpenLesson { caption: Some(caption), .. }), _) => {
@@ -118,12 +118,12 @@ impl Guide {
     }
 }
 
-/// Returns the caption of a slide. If its text ends in a question, that question is set apart.
-fn slide_caption(slide: &Slide) -> ShownCaption {
-    let whole = translated(&slide.sentence);
+/// Returns the caption of a lesson's question. If its text ends in a question, that question is set apart.
+fn question_caption(shown_question: &ShownQuestion) -> ShownCaption {
+    let whole = translated(&shown_question.sentence);
     let context_end = if whole.ends_with('?') { whole.rfind(". ") } else { None };
     let (context, question) = whole.split_at(context_end.map_or(0, |end| end + 2));
-    let choices = slide.choices.iter();
+    let choices = shown_question.choices.iter();
     ShownCaption::Question {
         context: context.to_owned(),
         question: question.to_owned(),

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use ringside_lab::Command;
 use ringside_teaching::lesson::Challenge;
 
-use super::{Guide, Slide, State, StoryState};
+use super::{Guide, ShownQuestion, State, StoryState};
 use crate::state::lesson::{LessonPosition, QuestionPlace};
 
 /// A lesson that is open.
@@ -25,8 +25,8 @@ pub(super) struct OpenLesson {
 /// What a lesson asks of the student.
 #[derive(Clone, Debug)]
 enum Exercise {
-    /// A question. In front of a class, it has a slide that is shown in place of the caption.
-    Question(Option<Slide>),
+    /// A question. In front of a class, it has a text that is shown in place of the caption.
+    Question(Option<ShownQuestion>),
     /// The graded exercise. It limits the allowed commands and the length of the run.
     Challenge { challenge: Rc<Challenge>, event_count: usize },
 }
@@ -83,9 +83,9 @@ impl Guide {
         }
     }
 
-    /// Says whether a question of the open lesson waits for its answer, and gives its slide if it has one.
-    pub(crate) fn set_question(&mut self, is_asking: bool, slide: Option<Slide>) {
-        self.set_exercise(is_asking.then_some(Exercise::Question(slide)));
+    /// Says whether a question of the open lesson waits for its answer, and gives its text if it has one.
+    pub(crate) fn set_question(&mut self, is_asking: bool, shown_question: Option<ShownQuestion>) {
+        self.set_exercise(is_asking.then_some(Exercise::Question(shown_question)));
     }
 
     /// Sets the lesson's own caption. With `None`, the caption of the story or of the view is shown.
@@ -133,11 +133,12 @@ impl Guide {
         )
     }
 
-    pub(super) const fn question(&self) -> Option<&Slide> {
+    pub(super) const fn question(&self) -> Option<&ShownQuestion> {
         match &self.state {
-            State::Lesson(OpenLesson { exercise: Some(Exercise::Question(slide)), .. }) => {
-                slide.as_ref()
-            }
+            State::Lesson(OpenLesson {
+                exercise: Some(Exercise::Question(shown_question)),
+                ..
+            }) => shown_question.as_ref(),
             _ => None,
         }
     }

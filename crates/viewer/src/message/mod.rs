@@ -2,7 +2,7 @@
 //! simulated network message.
 //!
 //! The user makes each request as Ann, Ben or Cy. A *mark* is a notable event on the timeline, such as a
-//! stale read. A *part* is a piece of the app's code that is downloaded on demand. A *branch* is an alternative
+//! stale read. A *chunk* is a piece of the app's code that is downloaded on demand. A *branch* is an alternative
 //! continuation of a run, which begins when the user rewinds the run and then acts differently.
 //!
 //! The messages of the features are defined here too, so that the session can post them without knowing the features.
@@ -36,9 +36,9 @@ use ringside_lab::timeline::{Column, Mark};
 use ringside_lab::{Command, Duration, Instant, MessageId, NodeId, Person, RequestId};
 use ringside_planning::compare::Situation;
 
+use crate::chunk::Chunk;
 use crate::drawing::Point;
 use crate::effect::Timer;
-use crate::part::Part;
 use crate::state::disclosures::{Disclosure, MechanismGroup};
 use crate::state::group_action::GroupAction;
 use crate::state::key_settings::KeySettings;
@@ -442,15 +442,15 @@ pub enum BrowserMessage {
     FirstInput,
     /// A timer has expired.
     Timer(Timer),
-    /// A part of the app's code could not be downloaded.
-    PartMissing(Part),
+    /// A chunk of the app's code could not be downloaded.
+    ChunkMissing(Chunk),
     /// The user asks to download the missing code again, or the network has returned.
-    RetryParts,
+    RetryChunks,
     /// The code of a worker did not arrive.
     WorkerMissing,
     /// Says whether the app's own page can be downloaded, so that a reload would succeed.
     PageReachable(bool),
-    /// Reloads the app, because an update has removed the parts that it still needs.
+    /// Reloads the app, because an update has removed the chunks that it still needs.
     Reload,
     /// The browser has refused to store a text.
     NotStored(StorageKey),

@@ -1,7 +1,7 @@
 //! The messages of the views. Each view defines its own in its `spec.rs`.
 
 use super::{FeatureMessage, Message};
-use crate::part::Part;
+use crate::chunk::Chunk;
 use crate::state::view::ViewKind;
 use crate::views::cases::spec::CaseMessage;
 use crate::views::compare::spec::CompareMessage;
@@ -12,10 +12,10 @@ use crate::views::ring::spec::RangesMessage;
 use crate::views::twins::spec::TwinsMessage;
 use crate::views::versions::spec::VersionsMessage;
 
-/// Defines [`ViewMessage`] from a list of `Variant(Type) => part`. A value of each type can be sent directly, and
-/// reaches the feature of that part.
+/// Defines [`ViewMessage`] from a list of `Variant(Type) => chunk`. A value of each type can be sent directly, and
+/// reaches the feature of that chunk.
 macro_rules! view_messages {
-    ($($variant:ident($group:ty) => $part:expr),* $(,)?) => {
+    ($($variant:ident($group:ty) => $chunk:expr),* $(,)?) => {
         /// A message for one of the views.
         #[derive(Clone, Debug)]
         pub enum ViewMessage {
@@ -23,10 +23,10 @@ macro_rules! view_messages {
         }
 
         impl ViewMessage {
-            /// Returns the part whose feature takes this message.
-            pub(crate) const fn part(&self) -> Part {
+            /// Returns the chunk whose feature takes this message.
+            pub(crate) const fn chunk(&self) -> Chunk {
                 match self {
-                    $(Self::$variant(_) => $part),*
+                    $(Self::$variant(_) => $chunk),*
                 }
             }
         }
@@ -51,12 +51,12 @@ macro_rules! view_messages {
 }
 
 view_messages!(
-    Ranges(RangesMessage) => Part::Ranges,
-    AllMessages(AllMessagesMessage) => Part::View(ViewKind::Messages),
-    Versions(VersionsMessage) => Part::View(ViewKind::Versions),
-    Merkle(MerkleMessage) => Part::View(ViewKind::Merkle),
-    Case(CaseMessage) => Part::Cases,
-    Compare(CompareMessage) => Part::View(ViewKind::Compare),
-    Gossip(GossipViewMessage) => Part::View(ViewKind::Gossip),
-    Twins(TwinsMessage) => Part::View(ViewKind::Twins),
+    Ranges(RangesMessage) => Chunk::Ranges,
+    AllMessages(AllMessagesMessage) => Chunk::View(ViewKind::Messages),
+    Versions(VersionsMessage) => Chunk::View(ViewKind::Versions),
+    Merkle(MerkleMessage) => Chunk::View(ViewKind::Merkle),
+    Case(CaseMessage) => Chunk::Cases,
+    Compare(CompareMessage) => Chunk::View(ViewKind::Compare),
+    Gossip(GossipViewMessage) => Chunk::View(ViewKind::Gossip),
+    Twins(TwinsMessage) => Chunk::View(ViewKind::Twins),
 );

@@ -1,6 +1,6 @@
 //! The view model: everything that the app draws, as plain data.
 //!
-//! The user makes each request as Ann, Ben or Cy. A *part* is a piece of the app's code that is
+//! The user makes each request as Ann, Ben or Cy. A *chunk* is a piece of the app's code that is
 //! downloaded on demand. A *seek* moves the run to another point of its timeline.
 
 use std::rc::Rc;
@@ -11,11 +11,11 @@ use ringside_lab::timeline::Mark;
 use ringside_lab::{Instant, Scenario};
 use ringside_language::{text, translated};
 
+use crate::chunk::{Chunk, Chunks, Loading};
 use crate::guide::{Guide, ShownCaption};
 use crate::message::Direction;
 use crate::message::Message;
 use crate::model::Snapshot;
-use crate::part::{Loading, Part, Parts};
 use crate::session::Session;
 use crate::state::disclosures::Disclosure;
 use crate::state::embedding::Embedding;
@@ -94,8 +94,8 @@ pub struct ViewModel {
     pub can_reload: bool,
     /// The notice, if there is one.
     pub notice: Option<Notice>,
-    /// The download state of each part.
-    pub(crate) parts: Parts,
+    /// The download state of each chunk.
+    pub(crate) chunks: Chunks,
 }
 
 /// How Stage is laid out.
@@ -183,7 +183,7 @@ impl ViewModel {
             }
             Some(frame) => frame.title.clone(),
             None if session.guide.teach_page().is_some() => text!("Teach").to_owned(),
-            None if let Some(part) = ready_part => part.title.clone(),
+            None if let Some(chunk) = ready_part => chunk.title.clone(),
             None if session.run.scenario.title == OWN_TITLE.english() => {
                 let shape =
                     Shape { nodes: snapshot.members.len() as u16, ..session.run.scenario.shape() };
@@ -236,7 +236,7 @@ impl ViewModel {
             is_progress_unstored: session.is_progress_unstored,
             can_reload: session.can_reload,
             notice: session.notice().cloned(),
-            parts: session.parts.clone(),
+            chunks: session.chunks.clone(),
         }
     }
 
@@ -345,16 +345,17 @@ impl ViewModel {
             || self.presentation == DisplayMode::Stage
     }
 
-    /// Whether `part` and all parts that it depends on are installed.
-    pub fn is_ready(&self, part: Part) -> bool {
-        part.dependencies().iter().chain([&part]).all(|part| self.parts.is_installed(*part))
+    /// Whether `chunk` and all chunks that it depends on are installed.
+    pub fn is_ready(&self, chunk: Chunk) -> bool {
+        chunk.dependencies().iter().chain([&chunk]).all(|chunk| self.chunks.is_installed(*chunk))
     }
 
-    /// Whether the download of `part`, or of a part that it depends on, has failed.
-    pub fn has_download_failed(&self, part: Part) -> bool {
-        part.dependencies()
+    /// Whether the download of `chunk`, or of a chunk that it depends on, has failed.
+    pub fn has_download_failed(&self, chunk: Chunk) -> bool {
+        chunk
+            .dependencies()
             .iter()
-            .chain([&part])
-            .any(|part| self.parts.state(*part) == Some(Loading::Failed))
+            .chain([&chunk])
+            .any(|chunk| self.chunks.state(*chunk) == Some(Loading::Failed))
     }
 }

@@ -1,9 +1,9 @@
 //! The events of the browser: timers, downloads that failed, and refusals.
 
 use super::{Cause, Session};
+use crate::chunk::{Chunk, Loading};
 use crate::effect::{Effect, Timer};
 use crate::message::{BrowserMessage, LectureMessage, PuzzleMessage, UrlMessage};
-use crate::part::{Loading, Part};
 use crate::state::notice::Notice;
 use crate::state::storage::StorageKey;
 
@@ -31,19 +31,19 @@ impl Session {
                     Timer::SaveUrl | Timer::Refresh | Timer::Headline | Timer::Work => {}
                 }
             }
-            BrowserMessage::PartMissing(part) => {
-                self.parts.set(part, Loading::Failed);
+            BrowserMessage::ChunkMissing(chunk) => {
+                self.chunks.set(chunk, Loading::Failed);
                 self.can_reload = false;
-                if part == Part::Url {
+                if chunk == Chunk::Url {
                     // The code that writes the URL could not be downloaded. Pretend that the URL is saved, so that the
                     // download is retried at the next change and not each time the timer expires.
                     self.mark_url_saved();
                 }
             }
-            BrowserMessage::RetryParts => {
+            BrowserMessage::RetryChunks => {
                 self.notice.take_if(|(_, cause)| matches!(cause, Cause::MissingCode(_)));
-                for part in self.parts.failed() {
-                    self.load_part(part);
+                for chunk in self.chunks.failed() {
+                    self.load_chunk(chunk);
                 }
             }
             BrowserMessage::WorkerMissing => {

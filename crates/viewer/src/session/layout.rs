@@ -1,13 +1,13 @@
 //! Opens and closes views, panels and dialogs, and loads the code that they need.
 //!
-//! A `Part` is a piece of the app's code that is downloaded on demand. A `Disclosure` is a collapsible section. A
+//! A `Chunk` is a piece of the app's code that is downloaded on demand. A `Disclosure` is a collapsible section. A
 //! *family* is a group of network messages, such as gossip. *Stage* is the display mode for projectors.
 
 use ringside_lab::views::ring::ranges::last_member_change;
 
 use super::Session;
+use crate::chunk::Chunk;
 use crate::message::LayoutMessage;
-use crate::part::Part;
 use crate::state::disclosures::Disclosure;
 use crate::state::embedding::Embedding;
 use crate::state::layout::{
@@ -210,68 +210,68 @@ impl Session {
         }
     }
 
-    /// Requests each required part that has never been requested. A failed download is retried only when the user asks
+    /// Requests each required chunk that has never been requested. A failed download is retried only when the user asks
     /// for a retry.
-    pub(crate) fn load_required_parts(&mut self) {
-        for required_part in self.required_parts() {
-            for part in required_part.dependencies().iter().chain([&required_part]) {
-                if self.parts.state(*part).is_none() {
-                    self.load_part(*part);
+    pub(crate) fn load_required_chunks(&mut self) {
+        for required_chunk in self.required_chunks() {
+            for chunk in required_chunk.dependencies().iter().chain([&required_chunk]) {
+                if self.chunks.state(*chunk).is_none() {
+                    self.load_chunk(*chunk);
                 }
             }
         }
     }
 
-    /// Lists the parts that the open view, panel and dialog need, and the parts to preload.
-    fn required_parts(&self) -> Vec<Part> {
+    /// Lists the chunks that the open view, panel and dialog need, and the chunks to preload.
+    fn required_chunks(&self) -> Vec<Chunk> {
         if self.embedding() == Some(Embedding::SecondWindow) {
-            return vec![Part::SecondWindow];
+            return vec![Chunk::SecondWindow];
         }
-        let mut parts = Vec::from_iter(self.lecture.as_ref().map(|_| Part::Lecture));
-        parts.extend((self.layout.is_stage_on || self.has_second_window).then_some(Part::Stage));
+        let mut chunks = Vec::from_iter(self.lecture.as_ref().map(|_| Chunk::Lecture));
+        chunks.extend((self.layout.is_stage_on || self.has_second_window).then_some(Chunk::Stage));
         if self.guide.is_in_incident() {
-            parts.extend([Part::Incident, Part::Url, Part::Overlays]);
-            return parts;
+            chunks.extend([Chunk::Incident, Chunk::Url, Chunk::Overlays]);
+            return chunks;
         }
         let layout = &self.layout;
-        let cover = if self.guide.teach_page().is_some() { Part::Teach } else { Part::Puzzles };
-        parts.extend(self.guide.is_in_puzzle().then_some(cover));
-        parts.extend(
-            matches!(self.guide.awaited_step(), Some(Step::Example(_))).then_some(Part::Example),
+        let cover = if self.guide.teach_page().is_some() { Chunk::Teach } else { Chunk::Puzzles };
+        chunks.extend(self.guide.is_in_puzzle().then_some(cover));
+        chunks.extend(
+            matches!(self.guide.awaited_step(), Some(Step::Example(_))).then_some(Chunk::Example),
         );
         if !layout.shows_ring() {
-            parts.push(Part::View(layout.view));
+            chunks.push(Chunk::View(layout.view));
         }
-        parts.extend(layout.shows_ranges().then_some(Part::Ranges));
-        parts.extend(layout.shows_all_keys().then_some(Part::AllKeys));
-        parts.extend(self.selection.menu.map(|_| Part::Inspector));
-        parts.extend(self.selection.inspected.map(|_| Part::Panel(SidePanel::Node)));
-        parts.extend(last_member_change(self.lab()).map(|_| Part::RingMotion));
+        chunks.extend(layout.shows_ranges().then_some(Chunk::Ranges));
+        chunks.extend(layout.shows_all_keys().then_some(Chunk::AllKeys));
+        chunks.extend(self.selection.menu.map(|_| Chunk::Inspector));
+        chunks.extend(self.selection.inspected.map(|_| Chunk::Panel(SidePanel::Node)));
+        chunks.extend(last_member_change(self.lab()).map(|_| Chunk::RingMotion));
         // An embedded app shows no other panel.
         if self.embedding().is_some() {
-            parts.push(Part::Host);
-            return parts;
+            chunks.push(Chunk::Host);
+            return chunks;
         }
         let cluster = self.lab().cluster();
         if cluster.placement().is_some() || cluster.channels().regions.is_some() {
-            parts.push(Part::GroupPickers);
+            chunks.push(Chunk::GroupPickers);
         }
-        // Once the user has moved the pointer or pressed a key, preload the parts that are likely to be needed soon.
+        // Once the user has moved the pointer or pressed a key, preload the chunks that are likely to be needed soon.
         if self.has_user_interacted {
-            parts.extend([Part::Url, Part::Overlays, Part::RingMotion]);
+            chunks.extend([Chunk::Url, Chunk::Overlays, Chunk::RingMotion]);
         }
-        parts.extend(self.guide.is_in_challenge().then_some(Part::ModelCheckingResults));
+        chunks.extend(self.guide.is_in_challenge().then_some(Chunk::ModelCheckingResults));
         if self.guide.lesson().is_some() {
-            parts.extend([
-                Part::Lessons,
-                Part::LessonCaption,
-                Part::Illustration,
-                Part::RingMotion,
+            chunks.extend([
+                Chunk::Lessons,
+                Chunk::LessonCaption,
+                Chunk::Illustration,
+                Chunk::RingMotion,
             ]);
         }
-        parts.extend(layout.panel.map(Part::Panel));
-        parts.extend(layout.dialog.map(Part::Dialog));
-        parts
+        chunks.extend(layout.panel.map(Chunk::Panel));
+        chunks.extend(layout.dialog.map(Chunk::Dialog));
+        chunks
     }
 
     /// Whether Compare is open, and shows its measured table.

@@ -1,6 +1,6 @@
 //! The session: the run and the user's choices. The first screen needs this state, and all features share it.
 //!
-//! Each file of this folder adds the methods for one subject. A *part* is a piece of the app's code that is downloaded
+//! Each file of this folder adds the methods for one subject. A *chunk* is a piece of the app's code that is downloaded
 //! on demand.
 
 mod advance;
@@ -54,11 +54,12 @@ pub(crate) use playback::{Playback, Replay};
 pub(crate) use remarks::Remark;
 pub use run::Change;
 pub(crate) use run::{OwnRun, Run};
-pub(crate) use seek::{Arrival, Goal};
+pub(crate) use seek::{FollowUp, Goal};
 pub(crate) use shown::shown_values;
 pub(crate) use undo_stack::{Entry, EntryKind, SavedState};
 pub(crate) use url::UrlState;
 
+use crate::chunk::{Chunk, Chunks, Loading};
 use crate::drawing::values::ValueMarks;
 use crate::effect::{Effect, Timer};
 use crate::environment::{Clock, Deadline, Environment};
@@ -66,7 +67,6 @@ use crate::guide::Guide;
 use crate::message::{
     Direction, LayoutMessage, LessonMessage, Message, RunMessage, SelectionMessage,
 };
-use crate::part::{Loading, Part, Parts};
 use crate::state::embedding::Embedding;
 use crate::state::history::Origin;
 use crate::state::layout::{Dialog, Layout, SidePanel};
@@ -150,7 +150,7 @@ pub struct Session {
     pub(crate) is_progress_unstored: bool,
     /// Whether the user has moved the pointer or pressed a key. Until then, the app preloads no further code.
     has_user_interacted: bool,
-    pub(crate) parts: Parts,
+    pub(crate) chunks: Chunks,
     /// Whether the app's page could be downloaded after the last download that failed.
     pub(crate) can_reload: bool,
     /// For each kind of `Timer`, whether it is running.
@@ -200,7 +200,7 @@ impl Session {
             has_second_window: false,
             is_progress_unstored: false,
             has_user_interacted: false,
-            parts: Parts::default(),
+            chunks: Chunks::default(),
             can_reload: false,
             running_timers: [false; Timer::COUNT],
             is_view_model_outdated: false,
@@ -230,13 +230,13 @@ impl Session {
         }
         // Initialise the state that is derived from the run.
         session.observe_run();
-        session.load_required_parts();
+        session.load_required_chunks();
         session
     }
 
     /// Handles a message and returns `None`, unless the message is for a feature. In that case, returns the message
-    /// unhandled, with the part that contains the feature.
-    pub(crate) fn handle(&mut self, message: Message) -> Option<(Part, Message)> {
+    /// unhandled, with the chunk that contains the feature.
+    pub(crate) fn handle(&mut self, message: Message) -> Option<(Chunk, Message)> {
         match message {
             Message::Undo => self.handle_undo(),
             Message::Redo => self.undo(Direction::Redo),
@@ -276,36 +276,36 @@ impl Session {
             Message::Selection(message) => self.handle_selection(message),
             Message::Layout(message) => {
                 // A click on a view that did not arrive asks for it again.
-                self.parts.forget_failures();
+                self.chunks.forget_failures();
                 self.handle_layout(message);
             }
             Message::Time(message) => self.handle_time(message),
             Message::Browser(message) => self.handle_browser(message),
             Message::Window(message) => self.handle_window(message),
-            Message::Explain(_) => return Some((Part::Panel(SidePanel::Why), message)),
-            Message::Url(_) => return Some((Part::Url, message)),
-            Message::Run(_) | Message::Story(_) => return Some((Part::Navigation, message)),
-            Message::Lesson(_) => return Some((Part::Lessons, message)),
-            Message::Example(_) => return Some((Part::Example, message)),
-            Message::Lecture(_) => return Some((Part::Lecture, message)),
-            Message::Teach(_) => return Some((Part::Teach, message)),
-            Message::Puzzle(_) => return Some((Part::Puzzles, message)),
-            Message::File(_) => return Some((Part::Files, message)),
-            Message::Find(_) => return Some((Part::Dialog(Dialog::Find), message)),
-            Message::Settings(_) => return Some((Part::Panel(SidePanel::Settings), message)),
-            Message::WorkerAnswer(worker, _) => return Some((Part::that_asks(worker), message)),
+            Message::Explain(_) => return Some((Chunk::Panel(SidePanel::Why), message)),
+            Message::Url(_) => return Some((Chunk::Url, message)),
+            Message::Run(_) | Message::Story(_) => return Some((Chunk::Navigation, message)),
+            Message::Lesson(_) => return Some((Chunk::Lessons, message)),
+            Message::Example(_) => return Some((Chunk::Example, message)),
+            Message::Lecture(_) => return Some((Chunk::Lecture, message)),
+            Message::Teach(_) => return Some((Chunk::Teach, message)),
+            Message::Puzzle(_) => return Some((Chunk::Puzzles, message)),
+            Message::File(_) => return Some((Chunk::Files, message)),
+            Message::Find(_) => return Some((Chunk::Dialog(Dialog::Find), message)),
+            Message::Settings(_) => return Some((Chunk::Panel(SidePanel::Settings), message)),
+            Message::WorkerAnswer(worker, _) => return Some((Chunk::that_asks(worker), message)),
             Message::WorkerStopped(worker) => {
                 // The next job starts a new worker.
                 self.emit(Effect::StopWorker(worker));
                 self.notify(Notice::stopped_worker(worker));
-                return Some((Part::that_asks(worker), message));
+                return Some((Chunk::that_asks(worker), message));
             }
-            Message::Share(_) => return Some((Part::Share, message)),
-            Message::Host(_) => return Some((Part::Host, message)),
+            Message::Share(_) => return Some((Chunk::Share, message)),
+            Message::Host(_) => return Some((Chunk::Host, message)),
             Message::Depart(_) | Message::ActOnGroup(..) => {
-                return Some((Part::Inspector, message));
+                return Some((Chunk::Inspector, message));
             }
-            Message::View(ref view_message) => return Some((view_message.part(), message)),
+            Message::View(ref view_message) => return Some((view_message.chunk(), message)),
         }
         None
     }
@@ -351,16 +351,16 @@ impl Session {
         }
     }
 
-    /// Requests the code of a part, unless it is already installed or requested.
-    pub(crate) fn load_part(&mut self, part: Part) {
-        let state = self.parts.state(part);
+    /// Requests the code of a chunk, unless it is already installed or requested.
+    pub(crate) fn load_chunk(&mut self, chunk: Chunk) {
+        let state = self.chunks.state(chunk);
         // A failed download marked the URL as saved (see `handle_browser`). Undo that before retrying.
-        if part == Part::Url && state == Some(Loading::Failed) {
+        if chunk == Chunk::Url && state == Some(Loading::Failed) {
             self.url_state.mark_outdated();
         }
         if matches!(state, None | Some(Loading::Failed)) {
-            self.parts.set(part, Loading::Requested);
-            self.emit(Effect::LoadPart(part));
+            self.chunks.set(chunk, Loading::Requested);
+            self.emit(Effect::LoadChunk(chunk));
         }
     }
 }

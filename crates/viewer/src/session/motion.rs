@@ -5,8 +5,8 @@ use ringside_lab::views::ring::AnswerFrame;
 use ringside_lab::{Command, MessageId, NodeId, RequestId};
 
 use super::{Playback, Session};
+use crate::chunk::Chunk;
 use crate::message::{LayoutMessage, Message, Shortcut, TimeMessage};
-use crate::part::Part;
 use crate::state::motion::{Motion, Motions};
 use crate::state::view::RingPictureKind;
 
@@ -55,7 +55,7 @@ impl Session {
         let (motion, key, command_count) = self.motion.last_walk.as_ref()?;
         let is_shown = self.layout.shows_ring()
             && !self.layout.shows_all_keys()
-            && self.parts.is_installed(Part::RingMotion);
+            && self.chunks.is_installed(Chunk::RingMotion);
         let is_latest = self.selection.shown_key() == Some(key)
             && self.lab().commands().len() == *command_count;
         (is_shown && is_latest).then(|| motion.clone())

@@ -6,8 +6,8 @@ use ringside_lab::{ClientId, Instant, Refusal};
 use ringside_language::text;
 
 use super::{Change, Session};
+use crate::chunk::Chunk;
 use crate::effect::{Effect, Timer};
-use crate::part::Part;
 use crate::state::notice::{Notice, NoticeAction, NoticeTone};
 use crate::state::storage::StorageKey;
 use crate::state::view_params::{Position, ViewParams};
@@ -44,8 +44,8 @@ pub(crate) enum Cause {
     UnstoredLecture,
     /// The key field is empty.
     NoKey,
-    /// This part is not loaded, or else the code of a worker.
-    MissingCode(Option<Part>),
+    /// This chunk is not loaded, or else the code of a worker.
+    MissingCode(Option<Chunk>),
 }
 
 impl Session {
@@ -128,7 +128,7 @@ impl Session {
             Cause::HealthyLinks => self.are_links_healthy(),
             Cause::UnstoredLecture => !self.unstored_lectures.is_empty(),
             Cause::NoKey => self.selection.key.is_empty(),
-            Cause::MissingCode(part) => part.is_none_or(|part| !self.parts.is_installed(part)),
+            Cause::MissingCode(chunk) => chunk.is_none_or(|chunk| !self.chunks.is_installed(chunk)),
         });
         if !holds {
             self.notice = None;

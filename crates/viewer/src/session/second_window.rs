@@ -3,9 +3,9 @@
 use ringside_language::text;
 
 use super::Session;
+use crate::chunk::Chunk;
 use crate::effect::Effect;
 use crate::message::WindowMessage;
-use crate::part::Part;
 use crate::state::embedding::Embedding;
 use crate::state::notice::Notice;
 use crate::state::storage::StorageKey;
@@ -20,7 +20,7 @@ impl Session {
             self.environment.tab_id = tab_id.to_owned();
             // A duplicate of this tab copies its storage, and must not send too.
             self.save_in_browser(StorageKey::SecondWindow, "");
-            self.load_part(Part::SecondWindow);
+            self.load_chunk(Chunk::SecondWindow);
             self.has_second_window = true;
         }
     }
@@ -33,7 +33,7 @@ impl Session {
                     "{}{parameters}",
                     self.environment.app_url
                 )));
-                self.load_part(Part::SecondWindow);
+                self.load_chunk(Chunk::SecondWindow);
                 self.has_second_window = true;
                 if self.environment.is_in_frame {
                     let text = text!("In a frame, the second window may stay empty.");

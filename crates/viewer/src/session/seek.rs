@@ -36,7 +36,7 @@ pub(crate) enum Goal {
 
 /// The action to take when a seek reaches its goal.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) enum Arrival {
+pub(crate) enum FollowUp {
     /// Do nothing.
     DoNothing,
     /// Name this mark, and select its operation.
@@ -61,7 +61,7 @@ pub(crate) enum Arrival {
 /// A seek that is under way.
 pub(crate) struct Seek {
     goal: Goal,
-    arrival: Arrival,
+    follow_up: FollowUp,
     /// The timeline from before a forward search. It is restored if nothing is found, so that a failed search does not
     /// extend the run.
     saved_timeline: Option<Timeline>,
@@ -73,7 +73,7 @@ pub(crate) struct Seek {
 
 impl Seek {
     pub(super) const fn plays_on_arrival(&self) -> bool {
-        matches!(self.arrival, Arrival::ShowStoryStep { should_play: true, .. })
+        matches!(self.follow_up, FollowUp::ShowStoryStep { should_play: true, .. })
     }
 
     /// Abandons an unfinished seek. A forward search returns to where it began.
@@ -120,13 +120,13 @@ impl Seek {
 
 impl Session {
     /// Starts a seek that the user has asked for. The guide waits.
-    pub(crate) fn seek_for_user(&mut self, goal: Goal, arrival: Arrival) {
+    pub(crate) fn seek_for_user(&mut self, goal: Goal, follow_up: FollowUp) {
         self.suspend_guide();
-        self.seek(goal, arrival);
+        self.seek(goal, follow_up);
     }
 
     /// Starts a seek, and stops any playback, skip or other seek. The replay of a link is completed first.
-    pub(crate) fn seek(&mut self, goal: Goal, arrival: Arrival) {
+    pub(crate) fn seek(&mut self, goal: Goal, follow_up: FollowUp) {
         if self.is_replaying_link() {
             self.catch_up();
         }
@@ -136,7 +136,7 @@ impl Session {
         self.first_offer = None;
         self.set_playback(Playback::Seeking(Box::new(Seek {
             goal,
-            arrival,
+            follow_up,
             saved_timeline: matches!(goal, Goal::NextLandmark(..))
                 .then(|| self.run.timeline.clone()),
             scout: None,
@@ -155,10 +155,10 @@ impl Session {
         if !deadline.repeat_until(&mut || seek.run_slice(&mut self.run.timeline)) {
             return;
         }
-        let Seek { arrival, has_failed, .. } = **seek;
+        let Seek { follow_up, has_failed, .. } = **seek;
         self.set_playback(Playback::Paused);
         self.record_change(Change::Seek);
-        self.arrive(arrival);
+        self.arrive(follow_up);
         if has_failed {
             self.notify_no_effect(text!(
                 "None was found in this run so far, so the time is unchanged."
@@ -166,21 +166,21 @@ impl Session {
         }
     }
 
-    /// Performs the `arrival` action of a seek that has ended.
-    fn arrive(&mut self, arrival: Arrival) {
-        match arrival {
-            Arrival::DoNothing => {}
-            Arrival::StepBack => self.take_step(false),
-            Arrival::ShowMark(mark) => {
+    /// Performs the `follow_up` action of a seek that has ended.
+    fn arrive(&mut self, follow_up: FollowUp) {
+        match follow_up {
+            FollowUp::DoNothing => {}
+            FollowUp::StepBack => self.take_step(false),
+            FollowUp::ShowMark(mark) => {
                 if let Some(request) = mark.request {
                     self.select_operation(request);
                 }
                 self.reached_mark = Some(mark);
             }
-            Arrival::Select(request) => _ = self.select_operation(request),
-            Arrival::FollowOwnRequests(earlier_latest) => self.follow_own_requests(earlier_latest),
-            Arrival::Explain(request) => self.post(Message::Explain(request)),
-            Arrival::ShowStoryStep { index, should_play, is_ahead } => {
+            FollowUp::Select(request) => _ = self.select_operation(request),
+            FollowUp::FollowOwnRequests(earlier_latest) => self.follow_own_requests(earlier_latest),
+            FollowUp::Explain(request) => self.post(Message::Explain(request)),
+            FollowUp::ShowStoryStep { index, should_play, is_ahead } => {
                 self.show_story_step(index);
                 if is_ahead {
                     self.begin_step_motion(index);

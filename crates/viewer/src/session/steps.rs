@@ -6,8 +6,8 @@ use ringside_lab::views::ring::RingFrame;
 use ringside_lab::{Command, Duration, Instant, Person, RequestId};
 
 use super::{EntryKind, MAX_SKIP, Session};
+use crate::chunk::Chunk;
 use crate::guide::Situation;
-use crate::part::Part;
 use crate::state::motion::Motions;
 use crate::state::notice::Notice;
 use crate::state::offer::Offer;
@@ -25,7 +25,7 @@ impl Session {
         let form = self.request_form();
         let stored_progress = self.environment.storage.get(StorageKey::Course);
         let is_view_shown =
-            self.layout.shows_ring() || self.parts.is_installed(Part::View(self.layout.view));
+            self.layout.shows_ring() || self.chunks.is_installed(Chunk::View(self.layout.view));
         self.guide.offers(&Situation {
             timeline: &self.run.timeline,
             view: self.layout.view,
@@ -80,7 +80,7 @@ impl Session {
 
     /// Moves towards the guide's last step, and returns whether that is reached. Call it again until it is.
     pub(crate) fn approach_last_step(&mut self) -> bool {
-        if self.guide.is_preparing() || self.parts.is_any_requested() || self.is_replaying() {
+        if self.guide.is_preparing() || self.chunks.is_any_requested() || self.is_replaying() {
             return false;
         }
         if self.guide.tour_part().is_some() {

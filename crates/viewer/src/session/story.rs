@@ -5,7 +5,7 @@ use std::rc::Rc;
 use ringside_lab::story::{RingDetail, TimedStep, View};
 use ringside_lab::{ClientId, Duration, RequestId};
 
-use super::{Arrival, Goal, Playback, Session};
+use super::{FollowUp, Goal, Playback, Session};
 use crate::guide::{Phase, PreparedStory, StoryState};
 use crate::state::layout::{ChartChooser, ChartSpan, StalenessChart};
 use crate::state::motion::Motion;
@@ -47,7 +47,7 @@ impl Session {
         let is_ahead = shown_index.map_or(index == 0, |shown| shown < index);
         let Some(at) = self.guide.skip_to_step(index) else { return };
         self.pacing.forget_progress();
-        self.seek(Goal::Moment(at), Arrival::ShowStoryStep { index, should_play, is_ahead });
+        self.seek(Goal::Moment(at), FollowUp::ShowStoryStep { index, should_play, is_ahead });
     }
 
     /// Shows a step: its caption, its view, its key and its operation.

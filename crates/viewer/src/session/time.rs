@@ -1,7 +1,7 @@
 //! The time controls: steps, jumps to marks, and the choice of a branch.
 //!
 //! A *mark* is one notable event on the timeline, such as a stale read. A *seek* moves the run to another point in
-//! time: its `Goal` says where to go, and its `Arrival` says what to do there. A *branch* is an alternative
+//! time: its `Goal` says where to go, and its `FollowUp` says what to do there. A *branch* is an alternative
 //! continuation of the run, which arises when the user gives a command at an earlier time.
 
 use ringside_lab::frame::last_user_request;
@@ -11,7 +11,7 @@ use ringside_lab::views::ring::repair_task;
 use ringside_lab::{Duration, Instant};
 use ringside_language::text;
 
-use super::{Arrival, EntryKind, Goal, Playback, Replay, SavedBranches, Session};
+use super::{EntryKind, FollowUp, Goal, Playback, Replay, SavedBranches, Session};
 use crate::guide::Event;
 use crate::message::{RunMessage, TimeMessage};
 use crate::state::layout::{ChartSpan, SidePanel, StalenessChart};
@@ -44,7 +44,7 @@ impl Session {
             }
             TimeMessage::ToColumn(column) => self.seek_column(&column),
             TimeMessage::ToOperation(at, request) => {
-                self.seek_for_user(Goal::Moment(at), Arrival::Select(request));
+                self.seek_for_user(Goal::Moment(at), FollowUp::Select(request));
             }
             TimeMessage::ToEvidence(invariant, evidence) => {
                 self.seek_evidence(invariant, &evidence);
@@ -61,14 +61,14 @@ impl Session {
     }
 
     fn seek_moment(&mut self, at: Instant) {
-        let arrival = Arrival::FollowOwnRequests(last_user_request(self.lab()));
-        self.seek_for_user(Goal::Moment(at), arrival);
+        let follow_up = FollowUp::FollowOwnRequests(last_user_request(self.lab()));
+        self.seek_for_user(Goal::Moment(at), follow_up);
     }
 
     /// Seeks to a column of the timeline, and selects its request.
     pub(crate) fn seek_column(&mut self, column: &Column) {
-        let arrival = column.request.map_or(Arrival::DoNothing, Arrival::Select);
-        self.seek_for_user(Goal::Entry(column.entry, column.at), arrival);
+        let follow_up = column.request.map_or(FollowUp::DoNothing, FollowUp::Select);
+        self.seek_for_user(Goal::Entry(column.entry, column.at), follow_up);
     }
 
     fn skip_ten_minutes(&mut self) {
@@ -106,7 +106,7 @@ impl Session {
         if forward || self.run.timeline.is_rewind_short(earliest) {
             self.take_step(forward);
         } else {
-            self.seek(Goal::CheckpointBefore(earliest), Arrival::StepBack);
+            self.seek(Goal::CheckpointBefore(earliest), FollowUp::StepBack);
         }
     }
 
@@ -197,7 +197,7 @@ impl Session {
         } else {
             Goal::Entry(mark.entry_number, mark.at)
         };
-        self.seek_for_user(goal, Arrival::ShowMark(mark));
+        self.seek_for_user(goal, FollowUp::ShowMark(mark));
     }
 
     /// Seeks to the event that broke an invariant, and explains its operation. If the invariant is about the key's
@@ -210,12 +210,12 @@ impl Session {
         if is_about_versions {
             self.show_view(ViewKind::Versions);
         }
-        let arrival = match evidence.request {
-            Some(request) if is_about_versions => Arrival::Select(request),
-            Some(request) => Arrival::Explain(request),
-            None => Arrival::DoNothing,
+        let follow_up = match evidence.request {
+            Some(request) if is_about_versions => FollowUp::Select(request),
+            Some(request) => FollowUp::Explain(request),
+            None => FollowUp::DoNothing,
         };
-        self.seek_for_user(Goal::Entry(evidence.entry, evidence.at), arrival);
+        self.seek_for_user(Goal::Entry(evidence.entry, evidence.at), follow_up);
     }
 
     /// Pauses, and shows the branch with this index.

@@ -98,7 +98,7 @@ fn back_cancels_a_lesson_that_is_still_loading() {
     tab.send(LessonMessage::Open("stale".to_owned()));
     tab.back();
     while !tab.loading.is_empty() {
-        tab.deliver_part(0);
+        tab.deliver_chunk(0);
     }
     assert_eq!((tab.fragment().as_str(), tab.model().guide.lesson()), ("", None));
 }

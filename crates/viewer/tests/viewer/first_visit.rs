@@ -21,7 +21,7 @@ fn an_untouched_visit_stops_at_a_stale_read_and_loads_nothing() {
     assert_says(tab.caption(), "The read gets blue, a stale value.");
     tab.wait_ms(5_000);
     assert_eq!(tab.fragment(), "");
-    assert!(!tab.effects.iter().any(|effect| matches!(effect, Effect::LoadPart(_))));
+    assert!(!tab.effects.iter().any(|effect| matches!(effect, Effect::LoadChunk(_))));
     assert!(!tab.wants_frame);
 }
 

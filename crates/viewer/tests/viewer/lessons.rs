@@ -12,7 +12,7 @@ use ringside_viewer::state::lesson::Section;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::{
-    FormMessage, LayoutMessage, Mechanism, Message, Part, Shortcut, TimeMessage, ViewModel,
+    Chunk, FormMessage, LayoutMessage, Mechanism, Message, Shortcut, TimeMessage, ViewModel,
 };
 
 use crate::harness::{A, Browser, D, Tab, assert_says, at_ms, shown_view};
@@ -283,7 +283,7 @@ fn a_lesson_that_is_chosen_on_a_first_visit_leads_to_its_challenge() {
 #[test]
 fn a_lesson_does_not_wait_for_code_that_did_not_arrive() {
     let mut tab = Tab::first_visit();
-    tab.browser.missing = vec![Part::Navigation];
+    tab.browser.missing = vec![Chunk::Navigation];
     tab.send(LessonMessage::Open("repair".to_owned()));
     tab.send(LessonMessage::Next);
     assert_says(tab.notice(), "could not be loaded");

@@ -10,7 +10,7 @@ use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::storage::StorageKey;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{
-    BrowserMessage, Effect, FormMessage, LayoutMessage, Message, Part, Shortcut, TimeMessage,
+    BrowserMessage, Chunk, Effect, FormMessage, LayoutMessage, Message, Shortcut, TimeMessage,
     WindowMessage,
 };
 
@@ -72,6 +72,22 @@ fn a_replay_can_be_stopped_and_undo_returns_to_the_whole_run() {
     tab.send(Message::Undo);
     finish_replay(&mut tab);
     assert_eq!(tab.moment(), end);
+}
+
+#[test]
+fn an_action_during_a_long_seek_waits_and_then_acts_at_the_goal() {
+    let (mut tab, _) = replaying();
+    finish_replay(&mut tab);
+    let goal = ringside_lab::Instant::from_us(40_000_000);
+    tab.browser.work_ms.set(30.0);
+    tab.deliver(TimeMessage::ToMoment(goal));
+    tab.deliver(Command::Crash(D));
+    assert!(tab.is_up(D), "the click has not waited for the seek");
+    tab.browser.work_ms.set(0.0);
+    tab.frame();
+    assert!(!tab.is_up(D) && tab.is_up(A));
+    tab.send(Message::Undo);
+    assert_eq!((tab.now(), tab.is_up(D)), (goal, true));
 }
 
 #[test]
@@ -310,7 +326,7 @@ fn the_first_window_sends_to_the_second_again_after_its_reload() {
     tab.send(WindowMessage::Open);
     tab.reload();
     assert!(
-        tab.effects.contains(&Effect::LoadPart(Part::SecondWindow))
+        tab.effects.contains(&Effect::LoadChunk(Chunk::SecondWindow))
             && tab.model().snapshot.has_second_window
     );
     assert!(

@@ -18,7 +18,7 @@ fn a_click_on_write_reaches_the_store_and_the_view_in_one_call() {
     assert_eq!(tab.operation().value.as_deref(), Some("blue"));
     let effects: Vec<_> = std::iter::from_fn(|| tab.viewer.poll_effect()).collect();
     assert_eq!(effects.iter().filter(|effect| **effect == Effect::Paint).count(), 1);
-    assert!(!effects.iter().any(|effect| matches!(effect, Effect::LoadPart(_))), "{effects:?}");
+    assert!(!effects.iter().any(|effect| matches!(effect, Effect::LoadChunk(_))), "{effects:?}");
 }
 
 #[test]

@@ -15,7 +15,7 @@ use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::storage::StorageKey;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::views::twins::CompareWith;
-use ringside_viewer::{LayoutMessage, Message, Part, SelectionMessage, Shortcut, ViewFrame};
+use ringside_viewer::{Chunk, LayoutMessage, Message, SelectionMessage, Shortcut, ViewFrame};
 
 use crate::harness::{A, Browser, Tab};
 use crate::pictures::scene_texts;
@@ -149,7 +149,7 @@ pub(crate) fn reopen(tab: &mut Tab) -> Option<Tab> {
         || compares_branches
         || has_no_step
         || (is_just_opened && tab.viewer.lab().commands().is_empty())
-        || [Part::Url, Part::Navigation].iter().any(|part| model.has_download_failed(*part))
+        || [Chunk::Url, Chunk::Navigation].iter().any(|part| model.has_download_failed(*part))
     {
         return None;
     }
@@ -238,6 +238,7 @@ fn leave_and_come_back(tab: &mut Tab) {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn at_every_step_of_the_first_five_minutes() {
     let mut tab = Tab::first_visit();
     let presses = follow(&mut tab, |tab| {

@@ -1,7 +1,7 @@
 //! The second window for a projector. `tests/browser/present.spec.mjs` compares what the two windows show.
 
 use ringside_viewer::state::layout::DisplayMode;
-use ringside_viewer::{Effect, Part, WindowMessage};
+use ringside_viewer::{Chunk, Effect, WindowMessage};
 
 use crate::harness::{Browser, PAGE, Tab, assert_says};
 
@@ -10,7 +10,7 @@ fn the_second_window_plays_no_run_of_its_own() {
     let mut browser = Browser::default();
     "?screen=1".clone_into(&mut browser.parameters);
     let room = browser.open("");
-    assert!(!room.model().playing && room.model().is_ready(Part::SecondWindow));
+    assert!(!room.model().playing && room.model().is_ready(Chunk::SecondWindow));
     assert_eq!((room.fragment().as_str(), room.model().presentation), ("", DisplayMode::Stage));
 }
 

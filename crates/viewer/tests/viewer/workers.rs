@@ -202,7 +202,7 @@ fn the_questions_of_a_stopped_worker_get_an_answer_and_can_be_asked_again() {
     let answer = snapshot.model_check_results.get(snapshot.frame.quorum, Question::StaleRead);
     assert_says(answer.expect("an answer").describe(), "has stopped with an error");
     assert!(!tab.run_worker(WorkerKind::Prover));
-    tab.send(BrowserMessage::RetryParts);
+    tab.send(BrowserMessage::RetryChunks);
     assert!(tab.run_worker(WorkerKind::Prover));
 
     let mut tab = Tab::scenario("latency-alone");
@@ -212,7 +212,7 @@ fn the_questions_of_a_stopped_worker_get_an_answer_and_can_be_asked_again() {
     tab.send(Message::WorkerStopped(WorkerKind::Predictor));
     assert!(matches!(tab.model().snapshot.predictions.curve, Some(Err(_))));
     assert!(!tab.run_worker(WorkerKind::Predictor));
-    tab.send(BrowserMessage::RetryParts);
+    tab.send(BrowserMessage::RetryChunks);
     tab.run_worker_until(WorkerKind::Predictor, |model| {
         model.snapshot.predictions.curve().is_some()
     });

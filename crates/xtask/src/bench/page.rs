@@ -84,9 +84,8 @@ fn table(report: &Value, [first, all]: [[u64; 3]; 2]) -> String {
             "seeking within those ten minutes: p90 (median) of {} seeks",
             report["ten"]["seeks"]
         ),
-        format!("{} ({:.1})", ms("/ten/seek_p90"), at("/ten/seek_p50"))
-            + &other_seeks.unwrap_or_default(),
-        "100 ms".into(),
+        format!("{} ({:.1})", ms("/ten/seek_p90"), at("/ten/seek_p50")),
+        format!("100 ms{}", other_seeks.unwrap_or_default()),
     ]);
     rows.extend(clicks::opening_rows(&report["clicks"]));
     rows.push([

@@ -1,4 +1,4 @@
-//! Builds the static site: compiles the app to WebAssembly, splits it into lazily loaded parts, and writes it to dist/.
+//! Builds the static site: compiles the app to WebAssembly, splits it into lazily loaded chunks, and writes it to dist/.
 //!
 //! In this module, the *program* is the bundler's output: the app's WebAssembly and JavaScript files.
 
@@ -38,14 +38,14 @@ pub(crate) const SINGLE_FILE_NAME: &str = "ringside.html";
 pub(crate) struct Profile {
     /// The name of the cargo profile.
     name: &'static str,
-    /// Whether the app is split into parts, most of which are loaded when they are first needed.
+    /// Whether the app is split into chunks, most of which are loaded when they are first needed.
     is_split: bool,
 }
 
 impl Profile {
-    /// The profile of the published site: optimised for download size, and split into parts.
+    /// The profile of the published site: optimised for download size, and split into chunks.
     pub(crate) const PUBLISHED: Self = Self { name: "page", is_split: true };
-    /// Optimised for download size, but not split into parts.
+    /// Optimised for download size, but not split into chunks.
     pub(crate) const UNSPLIT: Self = Self { name: "page", is_split: false };
     /// The profile for a browser on the same machine. The app runs as fast as with `PUBLISHED` and compiles faster, but
     /// it is larger.

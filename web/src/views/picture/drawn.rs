@@ -9,7 +9,7 @@ use ringside_viewer::pictures::{
     moving_layer_of, moving_layer_of_ring, moving_layer_with_keys, scene_of, scene_of_moving_ring,
     scene_of_ring,
 };
-use ringside_viewer::{Part, Snapshot, Viewer};
+use ringside_viewer::{Chunk, Snapshot, Viewer};
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -120,7 +120,7 @@ impl DrawnScene {
         let [x, y, side] =
             [(at.x + side * area.width / 2.0) * self.unit_px, 100.0 * at.y / size.height, side]
                 .map(svg_number);
-        html! { <div style={format!("--x:{x}px;--y:{y}%;--side:{side}")}>{ runtime.render(Part::Inspector, &runtime.model()) }</div> }
+        html! { <div style={format!("--x:{x}px;--y:{y}%;--side:{side}")}>{ runtime.render(Chunk::Inspector, &runtime.model()) }</div> }
     }
 
     /// Returns the style that gives an element the scene's smallest letters.

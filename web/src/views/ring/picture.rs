@@ -14,7 +14,7 @@ use ringside_viewer::state::view::RingPictureKind;
 use ringside_viewer::views::ring::picture::{PlacedNode, RingLayout};
 use ringside_viewer::views::ring::ranges::RangesMessage;
 use ringside_viewer::{
-    LayoutMessage, Message, Part, SelectionMessage, Snapshot, ViewFrame, ViewModel,
+    Chunk, LayoutMessage, Message, SelectionMessage, Snapshot, ViewFrame, ViewModel,
 };
 use yew::prelude::*;
 
@@ -222,7 +222,7 @@ fn layers(
             <div>{ for by_number.filter_map(node_button) }</div>
             if !layout.group_buttons.is_empty() {
                 <div>{ for layout.group_buttons.iter().map(|(group, area)| group_button(*group, Some(drawn.anchor_style(*area)))) }</div>
-                <div>{ runtime.render(Part::GroupPickers, &model) }</div>
+                <div>{ runtime.render(Chunk::GroupPickers, &model) }</div>
             }
             if let Some((area, request)) = asking.filter(|_| model.embedding.is_none()) {
                 <button type="button" class="over handle" style={drawn.style_over(area)}

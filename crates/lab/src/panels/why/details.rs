@@ -1,7 +1,7 @@
 //! The details of an explanation: the events behind an outcome, with their times and the dots of their versions.
 //!
 //! A *vote* is a replica's acknowledgement of a write, or its answer to a read. The *voters* are the nodes whose votes
-//! counted towards the quorum. An [`Arrival`] says whether a write reached a node, and if it did not, why not.
+//! counted towards the quorum. An [`WriteFate`] says whether a write reached a node, and if it did not, why not.
 
 use ringside_language::text;
 use ringside_sim::{Endpoint, Loss, MessageKind};
@@ -10,7 +10,7 @@ use ringside_store::version::{Siblings, Version};
 
 use super::Explainer;
 use crate::analysis::delivery::{
-    Arrival, Delivery, DeliveryState, LossCause, arrival_before_sibling, vote_delivery,
+    Delivery, DeliveryState, LossCause, WriteFate, arrival_before_sibling, vote_delivery,
 };
 use crate::analysis::{AcknowledgedWrite, Unconfirmed};
 use crate::format::{
@@ -148,7 +148,7 @@ impl Explainer<'_> {
                 && let Some((node, arrival)) = arrival_before_sibling(self.lab, earlier, write)
             {
                 details.push(match arrival {
-                    Arrival::Stored(at) => {
+                    WriteFate::Stored(at) => {
                         text!(
                             "{node} had held {earlier} since {since}.",
                             earlier = earlier_name,
@@ -181,7 +181,7 @@ impl Explainer<'_> {
         let name = version_name(version);
         for (node, arrival) in self.arrivals_at_other_replicas() {
             details.push(match arrival {
-                Arrival::Stored(_) => self.why_not_counted(node),
+                WriteFate::Stored(_) => self.why_not_counted(node),
                 _ => why_missing(node, &name, arrival),
             });
         }
@@ -247,23 +247,23 @@ fn version_name(version: &Version) -> String {
 }
 
 /// Says why `node` did not have a version. `what` is the version's name, such as `blue (A2)`.
-fn why_missing(node: NodeId, what: &str, arrival: Arrival) -> String {
+fn why_missing(node: NodeId, what: &str, arrival: WriteFate) -> String {
     match arrival {
-        Arrival::Stored(at) => {
+        WriteFate::Stored(at) => {
             text!("{node} had received {what} at {at}, but had not kept it.", at = moment(at))
         }
-        Arrival::Wiped { stored, wiped } => text!(
+        WriteFate::Wiped { stored, wiped } => text!(
             "{node} had stored {what} at {at}, and lost its disk at {lost}.",
             at = moment(stored),
             lost = moment(wiped)
         ),
-        Arrival::Undelivered(delivery) => why_undelivered(node, what, &delivery),
-        Arrival::Hinted { coordinator, holder, at } => text!(
+        WriteFate::Undelivered(delivery) => why_undelivered(node, what, &delivery),
+        WriteFate::Hinted { coordinator, holder, at } => text!(
             "{node} was not sent {what}: {coordinator} suspected it, and asked {holder} to keep a hint at {at}.",
             at = moment(at)
         ),
-        Arrival::NotAsked => text!("{node} was not among the replicas that {what} was sent to."),
-        Arrival::Unknown => {
+        WriteFate::NotAsked => text!("{node} was not among the replicas that {what} was sent to."),
+        WriteFate::Unknown => {
             text!("{node} did not have {what}; the cause is older than the journal.")
         }
     }

@@ -7,7 +7,7 @@ use ringside_store::version::Siblings;
 use super::Explainer;
 use super::names::{operation_title, result_name, version_name, write_name};
 use super::writes::{describe_arrivals, describe_write_quorum};
-use crate::analysis::delivery::{Arrival, DeliveryState, arrival_before_sibling};
+use crate::analysis::delivery::{DeliveryState, WriteFate, arrival_before_sibling};
 use crate::analysis::{AcknowledgedWrite, SeenWrite, entries_of};
 use crate::format::{capitalised, client_name};
 use crate::frame::operation_frame;
@@ -112,10 +112,10 @@ impl Explainer<'_> {
         let what = payload_name(earlier);
         let who = client_name(later.client());
         match arrival_before_sibling(self.lab, earlier, later) {
-            Some((node, Arrival::Stored(_))) => {
+            Some((node, WriteFate::Stored(_))) => {
                 reasons.push(text!("{node} already had {what}, but {who} had not read it."));
             }
-            Some((node, Arrival::Undelivered(delivery)))
+            Some((node, WriteFate::Undelivered(delivery)))
                 if !matches!(delivery.state, DeliveryState::Lost(..)) =>
             {
                 reasons.push(text!("When {who} wrote, {what} was still on its way to {node}."));

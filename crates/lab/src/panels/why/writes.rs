@@ -1,7 +1,7 @@
 //! The reasons for the outcome of a write, and of any operation that has not succeeded.
 //!
 //! A *vote* is a node's acknowledgement of a write, or its answer to a read. The *voters* are the nodes whose votes
-//! counted towards the quorum. An [`Arrival`] says what became of a write at one node, even if it never got there.
+//! counted towards the quorum. An [`WriteFate`] says what became of a write at one node, even if it never got there.
 
 use ringside_language::{count, text};
 use ringside_sim::{ClientId, Endpoint, EntryKind, Loss, Outcome};
@@ -11,7 +11,7 @@ use ringside_store::{NodeId, Operation, Response, UnavailableReason};
 
 use super::names::{operation_title, version_name, write_name};
 use super::{Explainer, Explanation};
-use crate::analysis::delivery::{Arrival, Delivery, DeliveryState, arrivals};
+use crate::analysis::delivery::{Delivery, DeliveryState, WriteFate, arrivals};
 use crate::analysis::votes::{
     CoordinatorFault, MissingVote, has_pending_replicas, missing_votes, until_decided,
 };
@@ -36,8 +36,8 @@ impl Explainer<'_> {
             self.arrivals_at_other_replicas().into_iter().partition(|(_, arrival)| {
                 matches!(
                     arrival,
-                    Arrival::Hinted { .. }
-                        | Arrival::Undelivered(Delivery { state: DeliveryState::Lost(..), .. })
+                    WriteFate::Hinted { .. }
+                        | WriteFate::Undelivered(Delivery { state: DeliveryState::Lost(..), .. })
                 )
             });
         reasons.extend(describe_arrivals(&unreached, write));
@@ -86,7 +86,7 @@ impl Explainer<'_> {
     }
 
     /// Finds what has become of a write at the replicas whose votes did not count.
-    pub(super) fn arrivals_at_other_replicas(&self) -> Vec<(NodeId, Arrival)> {
+    pub(super) fn arrivals_at_other_replicas(&self) -> Vec<(NodeId, WriteFate)> {
         let mut nodes = self.frame.nodes_with_vote(&|_| true);
         // A replica that the coordinator suspects is not asked at all.
         for hint in &self.frame.hints {
@@ -275,7 +275,7 @@ pub(super) fn describe_write_quorum(
 
 /// Says why nodes lacked a write, with one sentence for all the nodes that have the same cause.
 pub(super) fn describe_arrivals(
-    arrivals: &[(NodeId, Arrival)],
+    arrivals: &[(NodeId, WriteFate)],
     write: &OperationRecord,
 ) -> Vec<String> {
     let what = payload_name(write);
@@ -285,7 +285,7 @@ pub(super) fn describe_arrivals(
     groups.iter().map(|(cause, nodes)| cause.describe(nodes, &what)).collect()
 }
 
-/// The reason why a node lacked a write. Unlike an [`Arrival`], it has no times, so nodes can be grouped by it.
+/// The reason why a node lacked a write. Unlike an [`WriteFate`], it has no times, so nodes can be grouped by it.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Cause {
     /// The write reached a voter of a read only after the voter had answered, if at all.
@@ -299,17 +299,17 @@ enum Cause {
 }
 
 impl Cause {
-    const fn of(arrival: Arrival) -> Self {
+    const fn of(arrival: WriteFate) -> Self {
         match arrival {
-            Arrival::Undelivered(Delivery { state: DeliveryState::Lost(loss, _), .. }) => {
+            WriteFate::Undelivered(Delivery { state: DeliveryState::Lost(loss, _), .. }) => {
                 Self::Lost(loss)
             }
-            Arrival::Undelivered(_) => Self::Late,
-            Arrival::Wiped { .. } => Self::Wiped,
-            Arrival::Stored(_) => Self::Discarded,
-            Arrival::Hinted { .. } => Self::Suspected,
-            Arrival::NotAsked => Self::NotAsked,
-            Arrival::Unknown => Self::Unknown,
+            WriteFate::Undelivered(_) => Self::Late,
+            WriteFate::Wiped { .. } => Self::Wiped,
+            WriteFate::Stored(_) => Self::Discarded,
+            WriteFate::Hinted { .. } => Self::Suspected,
+            WriteFate::NotAsked => Self::NotAsked,
+            WriteFate::Unknown => Self::Unknown,
         }
     }
 

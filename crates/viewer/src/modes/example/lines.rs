@@ -24,7 +24,7 @@ use super::{ExampleFrame, LineAnswer, OpenQuestions};
 use crate::environment::Deadline;
 use crate::format;
 use crate::model::Snapshot;
-use crate::session::{Arrival, Goal, Session};
+use crate::session::{FollowUp, Goal, Session};
 use crate::state::place;
 use crate::state::step_row::{NextStep, StepRow};
 use crate::state::view::ViewKind;
@@ -589,6 +589,6 @@ fn guessing_detail(answer: &Answer, frame: &ExampleFrame, line: u32) -> String {
 
 /// Jumps to `moment` at once, without showing a summary of what has changed.
 fn seek(session: &mut Session, moment: Instant) {
-    session.seek(Goal::Moment(moment), Arrival::DoNothing);
+    session.seek(Goal::Moment(moment), FollowUp::DoNothing);
     session.complete_seek();
 }

@@ -99,7 +99,7 @@ impl Handout {
                     || (session.shows_measurements() && snapshot.predictions.is_awaited())
             }
         };
-        let is_loading = session.parts.is_any_requested()
+        let is_loading = session.chunks.is_any_requested()
             || session.guide.awaited_step().is_some()
             || session.guide.is_preparing()
             || matches!(&open.shown, Shown::Ready(ready) if ready.is_awaited);

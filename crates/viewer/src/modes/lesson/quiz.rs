@@ -9,7 +9,7 @@ use super::ENTRIES_PER_DEADLINE_CHECK;
 use super::progress::{Event, Progress};
 use super::self_paced::follow_script;
 use crate::environment::Deadline;
-use crate::guide::{Phase, Slide, StoryPosition, StoryState};
+use crate::guide::{Phase, ShownQuestion, StoryPosition, StoryState};
 use crate::runs::navigation::stories::go_to_story_position;
 use crate::session::Session;
 use crate::state::lesson::{LessonPosition, QuestionStage};
@@ -261,19 +261,23 @@ impl Quiz {
     }
 
     /// Returns the question for the caption and the second window, or `None` once the run continues.
-    pub(super) fn slide(&self, lesson: &Lesson, questions: &[Question]) -> Option<Slide> {
+    pub(super) fn shown_question(
+        &self,
+        lesson: &Lesson,
+        questions: &[Question],
+    ) -> Option<ShownQuestion> {
         let question = &questions[self.progress.open_question()?];
-        let mut slide = Slide::new(lesson.text.get(&question.id).to_owned());
+        let mut shown_question = ShownQuestion::new(lesson.text.get(&question.id).to_owned());
         match self.progress.stage? {
             QuestionStage::Think => {}
             QuestionStage::Choose => {
                 for (index, choice) in question.choices.iter().enumerate() {
                     let hands = self.progress.hands.get(index).copied().unwrap_or_default();
-                    slide.choices.push((lesson.text.get(&choice.id).to_owned(), hands));
+                    shown_question.choices.push((lesson.text.get(&choice.id).to_owned(), hands));
                 }
             }
             QuestionStage::Await | QuestionStage::Explain => return None,
         }
-        Some(slide)
+        Some(shown_question)
     }
 }

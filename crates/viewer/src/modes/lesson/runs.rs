@@ -174,8 +174,9 @@ impl Lessons {
         if !nodes.is_empty() {
             session.selection.outlined = Rc::new(nodes);
         }
-        let slide = quiz.slide(lesson, questions).filter(|_| session.is_projected());
-        session.guide.set_question(quiz.is_asking(), slide);
+        let shown_question =
+            quiz.shown_question(lesson, questions).filter(|_| session.is_projected());
+        session.guide.set_question(quiz.is_asking(), shown_question);
         session.guide.set_question_place(quiz.progress.place());
         let is_led = session.guide.story().is_some_and(|story| story.phase() != Phase::Suspended);
         let caption = quiz.caption(lesson, questions).filter(|_| is_led);

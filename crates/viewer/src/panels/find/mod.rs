@@ -17,7 +17,7 @@ use crate::effect::Effect;
 use crate::format;
 use crate::model::{Feature, Snapshot};
 use crate::runs::navigation::{open_scenario, show_shortest_run};
-use crate::session::{Arrival, Goal, Session};
+use crate::session::{FollowUp, Goal, Session};
 use crate::state::history::Origin;
 use crate::state::layout::Dialog;
 use crate::state::notice::Notice;
@@ -204,7 +204,8 @@ fn open_found(session: &mut Session, found: &Found) {
     if open_scenario(session, scenario, origin) {
         let Found { seed, at, caption, .. } = found;
         // When the seek ends, show the operation that was found, if the event has one.
-        session.seek(Goal::Moment(*at), found.request.map_or(Arrival::DoNothing, Arrival::Select));
+        session
+            .seek(Goal::Moment(*at), found.request.map_or(FollowUp::DoNothing, FollowUp::Select));
         session.notify(Notice::undoable(text!(
             "Seed {seed}, at {at}: {caption}",
             at = format::moment(*at)

@@ -1,7 +1,7 @@
 //! Latency models as the user sets them: a distribution and a mean.
 
 use ringside_lab::Duration;
-use ringside_lab::scenario::{LatencyModel, Part, PartModel};
+use ringside_lab::scenario::{ComponentModel, LatencyModel, MixtureComponent};
 use ringside_language::{Label, label};
 
 /// The distribution of a latency model.
@@ -88,16 +88,18 @@ pub fn scaled_to(model: &LatencyModel, to_mean_ms: f64) -> LatencyModel {
             LatencyModel::Pareto { scale: scale(*least), shape: *shape }
         }
         LatencyModel::Mixture(parts) => {
-            let scale_part = |part: &Part| Part {
+            let scale_part = |part: &MixtureComponent| MixtureComponent {
                 weight: part.weight,
                 latency: match part.latency {
-                    PartModel::Constant(delay) => PartModel::Constant(scale(delay)),
-                    PartModel::Uniform { min, max } => {
-                        PartModel::Uniform { min: scale(min), max: scale(max) }
+                    ComponentModel::Constant(delay) => ComponentModel::Constant(scale(delay)),
+                    ComponentModel::Uniform { min, max } => {
+                        ComponentModel::Uniform { min: scale(min), max: scale(max) }
                     }
-                    PartModel::Exponential { mean } => PartModel::Exponential { mean: scale(mean) },
-                    PartModel::Pareto { scale: least, shape } => {
-                        PartModel::Pareto { scale: scale(least), shape }
+                    ComponentModel::Exponential { mean } => {
+                        ComponentModel::Exponential { mean: scale(mean) }
+                    }
+                    ComponentModel::Pareto { scale: least, shape } => {
+                        ComponentModel::Pareto { scale: scale(least), shape }
                     }
                 },
             };
@@ -130,10 +132,10 @@ mod tests {
     #[test]
     fn a_mixture_is_scaled_part_by_part() {
         let ms = Duration::from_ms;
-        let part = |weight, latency| Part { weight, latency };
+        let part = |weight, latency| MixtureComponent { weight, latency };
         let model = LatencyModel::Mixture(vec![
-            part(1.0, PartModel::Constant(ms(5))),
-            part(1.0, PartModel::Exponential { mean: ms(15) }),
+            part(1.0, ComponentModel::Constant(ms(5))),
+            part(1.0, ComponentModel::Exponential { mean: ms(15) }),
         ]);
         let longer = scaled_to(&model, 20.0);
         assert!((mean_ms(&longer) - 20.0).abs() < 0.01);

@@ -9,9 +9,9 @@ use ringside_language::{count, text};
 
 use super::StoryMessage;
 use super::reopen_scenario;
+use crate::chunk::Chunk;
 use crate::environment::Deadline;
 use crate::guide::{PreparedStory, StoryPosition, StoryState, story_of};
-use crate::part::Part;
 use crate::session::{Playback, Session};
 use crate::state::notice::Notice;
 use crate::state::storage::StorageKey;
@@ -122,7 +122,7 @@ fn prepare_story(session: &mut Session, preparation: Playback) {
     session.set_playback(preparation);
     session.begin_story(None);
     // The navigation feature prepares the story. It may not be loaded yet if a lesson or a search called this.
-    session.load_part(Part::Navigation);
+    session.load_chunk(Chunk::Navigation);
 }
 
 /// Continues the search for the moments of a story, and plays the story once they are known.

@@ -14,7 +14,7 @@ use crate::effect::Effect;
 use crate::message::Message;
 use crate::model::{Feature, Snapshot};
 use crate::runs::url::save_url;
-use crate::session::{Arrival, Change, Goal, Session};
+use crate::session::{Change, FollowUp, Goal, Session};
 use crate::state::layout::{ChartChooser, Layout, SidePanel, StalenessChart};
 use crate::state::offer::Offer;
 use crate::state::selection::Selection;
@@ -127,7 +127,7 @@ impl Cases {
         let WayBack { layout, selection, at, was_playing } = way_back;
         let at = at.min(session.run.timeline.furthest());
         if session.lab().now() < at {
-            session.seek_for_user(Goal::Moment(at), Arrival::DoNothing);
+            session.seek_for_user(Goal::Moment(at), FollowUp::DoNothing);
         }
         session.close_why_card();
         session.selection.set_key(selection.key);
@@ -230,7 +230,7 @@ fn explain(session: &mut Session, request: RequestId) {
         || timeline.explain(request).is_none() || session.run.operation(request).is_none();
     match mark.filter(|_| is_forgotten()) {
         Some(mark) => session
-            .seek_for_user(Goal::Entry(mark.entry_number, mark.at), Arrival::Explain(request)),
+            .seek_for_user(Goal::Entry(mark.entry_number, mark.at), FollowUp::Explain(request)),
         None => session.post(Message::Explain(request)),
     }
 }

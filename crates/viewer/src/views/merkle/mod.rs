@@ -30,7 +30,7 @@ use ringside_lab::{
 };
 
 use crate::model::{Feature, Snapshot, ViewFrame};
-use crate::session::{Arrival, Change, Goal, Session};
+use crate::session::{Change, FollowUp, Goal, Session};
 use crate::state::offer::Offer;
 use crate::state::view::ViewKind;
 pub use cause::Cause;
@@ -340,7 +340,7 @@ impl Feature for Merkle {
             ),
             MerkleMessage::WatchAgain(exchange, began) => (exchange, Goal::Moment(began)),
         };
-        let after_seek = Arrival::DoNothing;
+        let after_seek = FollowUp::DoNothing;
         session.seek_for_user(goal, after_seek);
         session.complete_seek();
         session.follow_exchange(exchange);

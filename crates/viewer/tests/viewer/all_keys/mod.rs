@@ -19,7 +19,7 @@ use ringside_viewer::state::tokens::TokenChoice;
 use ringside_viewer::state::view::{RingPictureKind, ViewKind};
 use ringside_viewer::views::cases::CaseMessage;
 use ringside_viewer::views::ring::all_keys::AllKeysFrame;
-use ringside_viewer::{Message, Part, SelectionMessage, ViewFrame};
+use ringside_viewer::{Chunk, Message, SelectionMessage, ViewFrame};
 
 use crate::harness::{A, B, Browser, C, D, Tab, assert_says};
 use crate::pictures::{assert_readable, scene_texts};
@@ -300,6 +300,7 @@ fn with_two_centres_both_sides_go_stale_or_neither_can_write() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn what_the_picture_does_not_draw_has_the_caption_of_over_time() {
     type Change = fn(&mut Tab);
     let changes: [Change; 4] = [
@@ -320,7 +321,7 @@ fn what_the_picture_does_not_draw_has_the_caption_of_over_time() {
             tab.play_for_ms(5_000);
             change(&mut tab);
             tab.play_for_ms(8_000);
-            assert_eq!(tab.model().is_ready(Part::Staleness), shows_chart);
+            assert_eq!(tab.model().is_ready(Chunk::Staleness), shows_chart);
             tab
         });
         watch(&mut ring, 0);
@@ -416,6 +417,7 @@ fn pointing_at_a_range_shows_its_replicas_and_their_count() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn it_holds_for_every_kind_of_cluster_and_fault() {
     let clusters: [&dyn Fn(&mut Tab); 9] = [
         &|tab| tab.send(RunMessage::SetVirtualNodes(TokenChoice::Random(8))),
@@ -460,6 +462,7 @@ fn it_holds_for_every_kind_of_cluster_and_fault() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn a_large_store_is_counted_in_bins_and_needs_no_more_shapes() {
     let path_length = |key_count: u32| {
         let mut tab = under_traffic(1, 1, 1);
@@ -477,6 +480,7 @@ fn a_large_store_is_counted_in_bins_and_needs_no_more_shapes() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn a_large_store_gets_no_count_of_conflicts_before_its_keys_are_counted() {
     let mut tab = under_traffic(1, 1, 1);
     tab.click_partition();

@@ -26,7 +26,7 @@ use ringside_viewer::views::staleness::worker::Predictor;
 use ringside_viewer::views::{compare, gossip, merkle, messages, staleness, twins, versions};
 use ringside_viewer::worker::{Worker, WorkerKind};
 use ringside_viewer::{
-    BrowserMessage, Effect, Environment, HistoryEffect, LoadedFeature, Message, Part, Timer,
+    BrowserMessage, Chunk, Effect, Environment, HistoryEffect, LoadedFeature, Message, Timer,
     ViewModel, Viewer,
 };
 
@@ -54,10 +54,10 @@ pub(crate) struct Browser {
     pub(crate) reduced_motion: bool,
     /// The student whose name the tab was opened with.
     pub(crate) watched_student: Option<String>,
-    /// Whether parts arrive only with [`Tab::deliver_part`].
+    /// Whether chunks arrive only with [`Tab::deliver_chunk`].
     pub(crate) has_slow_network: bool,
-    /// The parts whose files do not arrive.
-    pub(crate) missing: Vec<Part>,
+    /// The chunks whose files do not arrive.
+    pub(crate) missing: Vec<Chunk>,
     /// The real time that each reading of the clock takes, in milliseconds. It makes work outlast its budget.
     pub(crate) work_ms: Rc<Cell<f64>>,
     history: Vec<(Option<HistoryEntry>, Option<String>)>,
@@ -86,8 +86,8 @@ pub(crate) struct Tab {
     pub(crate) wants_frame: bool,
     /// The running timers, each with the time at which it runs out.
     timers: Vec<(Timer, f64)>,
-    /// The parts that are on their way.
-    pub(crate) loading: Vec<Part>,
+    /// The chunks that are on their way.
+    pub(crate) loading: Vec<Chunk>,
     workers: [Option<Box<dyn Worker>>; WorkerKind::ALL.len()],
     /// The effects of this page, oldest first, without those for frames and painting.
     pub(crate) effects: Vec<Effect>,
@@ -124,8 +124,8 @@ impl Tab {
             effects: Vec::new(),
         };
         if has_run {
-            // The runtime shows nothing before this part has arrived.
-            tab.viewer.install(Part::Navigation, feature_of(Part::Navigation));
+            // The runtime shows nothing before this chunk has arrived.
+            tab.viewer.install(Chunk::Navigation, feature_of(Chunk::Navigation));
         }
         tab.flush();
         tab
@@ -137,7 +137,7 @@ impl Tab {
 
     /// Sends a message as a click does. A click is an input, after which the app loads more.
     pub(crate) fn send(&mut self, message: impl Into<Message>) {
-        if !self.effects.contains(&Effect::LoadPart(Part::Url)) {
+        if !self.effects.contains(&Effect::LoadChunk(Chunk::Url)) {
             self.deliver(BrowserMessage::FirstInput);
         }
         self.deliver(message);
@@ -157,7 +157,7 @@ impl Tab {
             self.carry_out(effect);
         }
         if !self.browser.has_slow_network && !self.loading.is_empty() {
-            self.deliver_part(0);
+            self.deliver_chunk(0);
         }
     }
 
@@ -171,7 +171,7 @@ impl Tab {
                 self.timers.retain(|(other, _)| *other != timer);
                 self.timers.push((timer, self.browser.now_ms.get() + f64::from(after_ms)));
             }
-            Effect::LoadPart(part) => self.loading.push(part),
+            Effect::LoadChunk(chunk) => self.loading.push(chunk),
             Effect::History(effect) => self.change_history(effect),
             Effect::Store(key, text) => _ = self.browser.storage.insert(key.name(), text),
             Effect::StoreLecture(source, entry) => {
@@ -215,13 +215,13 @@ impl Tab {
         self.browser.history.push((entry, Some(fragment)));
     }
 
-    /// Lets the part with this index in [`Tab::loading`] arrive, or fail if its file is missing.
-    pub(crate) fn deliver_part(&mut self, index: usize) {
-        let part = self.loading.remove(index);
-        if self.browser.missing.contains(&part) {
-            self.viewer.handle(BrowserMessage::PartMissing(part).into());
+    /// Lets the chunk with this index in [`Tab::loading`] arrive, or fail if its file is missing.
+    pub(crate) fn deliver_chunk(&mut self, index: usize) {
+        let chunk = self.loading.remove(index);
+        if self.browser.missing.contains(&chunk) {
+            self.viewer.handle(BrowserMessage::ChunkMissing(chunk).into());
         } else {
-            self.viewer.install(part, feature_of(part));
+            self.viewer.install(chunk, feature_of(chunk));
         }
         self.flush();
     }
@@ -341,48 +341,48 @@ impl Tab {
     }
 }
 
-/// Returns the feature that the app installs with a part.
-fn feature_of(part: Part) -> Option<LoadedFeature> {
-    Some(match part {
-        Part::Url => LoadedFeature::new::<UrlWriter>(),
-        Part::Navigation => LoadedFeature::new::<Navigation>(),
-        Part::Readings => LoadedFeature::new::<readings::Readings>(),
-        Part::ModelCheckingResults => LoadedFeature::new::<guarantees::Proofs>(),
-        Part::Staleness => LoadedFeature::new::<staleness::Staleness>(),
-        Part::Lessons => LoadedFeature::new::<lesson::Lessons>(),
-        Part::View(ViewKind::Compare) => LoadedFeature::new::<compare::Compare>(),
-        Part::Example => LoadedFeature::new::<example::Editor>(),
-        Part::Lecture => LoadedFeature::new::<ringside_viewer::modes::lecture::Lectures>(),
-        Part::Teach => LoadedFeature::new::<teach::Teach>(),
-        Part::Puzzles => LoadedFeature::new::<puzzle::Puzzles>(),
-        Part::Share => LoadedFeature::new::<share::Share>(),
-        Part::Host => LoadedFeature::new::<host::Host>(),
-        Part::Files => LoadedFeature::new::<files::Files>(),
-        Part::Inspector => LoadedFeature::new::<inspector::Inspector>(),
-        Part::Dialog(Dialog::Find) => LoadedFeature::new::<find::Find>(),
-        Part::Panel(SidePanel::Why) => LoadedFeature::new::<why::Explanations>(),
-        Part::View(ViewKind::Messages) => LoadedFeature::new::<messages::Messages>(),
-        Part::View(ViewKind::Versions) => LoadedFeature::new::<versions::Versions>(),
-        Part::View(ViewKind::Merkle) => LoadedFeature::new::<merkle::Merkle>(),
-        Part::View(ViewKind::Gossip) => LoadedFeature::new::<gossip::Gossip>(),
-        Part::View(ViewKind::Twins) => LoadedFeature::new::<twins::Twins>(),
-        Part::Panel(SidePanel::Settings) => LoadedFeature::new::<settings::Settings>(),
-        Part::Cases => LoadedFeature::new::<ringside_viewer::views::cases::Cases>(),
-        Part::Ranges => LoadedFeature::new::<ranges::Ranges>(),
-        Part::AllKeys => LoadedFeature::new::<all_keys::AllKeys>(),
-        Part::RingMotion => LoadedFeature::new::<takeover::Takeovers>(),
-        Part::Overlays
-        | Part::Stage
-        | Part::SecondWindow
-        | Part::LectureCaption
-        | Part::LectureSlide
-        | Part::LessonCaption
-        | Part::Incident
-        | Part::GroupPickers
-        | Part::Illustration
-        | Part::Dialog(_)
-        | Part::Panel(_)
-        | Part::View(_) => {
+/// Returns the feature that the app installs with a chunk.
+fn feature_of(chunk: Chunk) -> Option<LoadedFeature> {
+    Some(match chunk {
+        Chunk::Url => LoadedFeature::new::<UrlWriter>(),
+        Chunk::Navigation => LoadedFeature::new::<Navigation>(),
+        Chunk::Readings => LoadedFeature::new::<readings::Readings>(),
+        Chunk::ModelCheckingResults => LoadedFeature::new::<guarantees::Proofs>(),
+        Chunk::Staleness => LoadedFeature::new::<staleness::Staleness>(),
+        Chunk::Lessons => LoadedFeature::new::<lesson::Lessons>(),
+        Chunk::View(ViewKind::Compare) => LoadedFeature::new::<compare::Compare>(),
+        Chunk::Example => LoadedFeature::new::<example::Editor>(),
+        Chunk::Lecture => LoadedFeature::new::<ringside_viewer::modes::lecture::Lectures>(),
+        Chunk::Teach => LoadedFeature::new::<teach::Teach>(),
+        Chunk::Puzzles => LoadedFeature::new::<puzzle::Puzzles>(),
+        Chunk::Share => LoadedFeature::new::<share::Share>(),
+        Chunk::Host => LoadedFeature::new::<host::Host>(),
+        Chunk::Files => LoadedFeature::new::<files::Files>(),
+        Chunk::Inspector => LoadedFeature::new::<inspector::Inspector>(),
+        Chunk::Dialog(Dialog::Find) => LoadedFeature::new::<find::Find>(),
+        Chunk::Panel(SidePanel::Why) => LoadedFeature::new::<why::Explanations>(),
+        Chunk::View(ViewKind::Messages) => LoadedFeature::new::<messages::Messages>(),
+        Chunk::View(ViewKind::Versions) => LoadedFeature::new::<versions::Versions>(),
+        Chunk::View(ViewKind::Merkle) => LoadedFeature::new::<merkle::Merkle>(),
+        Chunk::View(ViewKind::Gossip) => LoadedFeature::new::<gossip::Gossip>(),
+        Chunk::View(ViewKind::Twins) => LoadedFeature::new::<twins::Twins>(),
+        Chunk::Panel(SidePanel::Settings) => LoadedFeature::new::<settings::Settings>(),
+        Chunk::Cases => LoadedFeature::new::<ringside_viewer::views::cases::Cases>(),
+        Chunk::Ranges => LoadedFeature::new::<ranges::Ranges>(),
+        Chunk::AllKeys => LoadedFeature::new::<all_keys::AllKeys>(),
+        Chunk::RingMotion => LoadedFeature::new::<takeover::Takeovers>(),
+        Chunk::Overlays
+        | Chunk::Stage
+        | Chunk::SecondWindow
+        | Chunk::LectureCaption
+        | Chunk::LectureSlide
+        | Chunk::LessonCaption
+        | Chunk::Incident
+        | Chunk::GroupPickers
+        | Chunk::Illustration
+        | Chunk::Dialog(_)
+        | Chunk::Panel(_)
+        | Chunk::View(_) => {
             return None;
         }
     })

@@ -72,9 +72,9 @@ pub(super) enum Action {
     Forward,
     /// Lets parts arrive late, and work outlast its budget.
     SlowDown(bool),
-    DeliverPart(Index),
+    DeliverChunk(Index),
     /// Lets a part that is on its way fail.
-    LosePart(Index),
+    LoseChunk(Index),
     RunWorker(WorkerKind),
     /// Pauses, and waits for everything that is on its way.
     Settle,
@@ -135,15 +135,15 @@ impl Action {
                 tab.browser.has_slow_network = is_slow;
                 tab.browser.work_ms.set(if is_slow { 30.0 } else { 0.0 });
                 if !is_slow && !tab.loading.is_empty() {
-                    tab.deliver_part(0);
+                    tab.deliver_chunk(0);
                 }
             }
-            Self::DeliverPart(_) | Self::LosePart(_) if tab.loading.is_empty() => {}
-            Self::DeliverPart(index) => tab.deliver_part(index.index(tab.loading.len())),
-            Self::LosePart(index) => {
+            Self::DeliverChunk(_) | Self::LoseChunk(_) if tab.loading.is_empty() => {}
+            Self::DeliverChunk(index) => tab.deliver_chunk(index.index(tab.loading.len())),
+            Self::LoseChunk(index) => {
                 let index = index.index(tab.loading.len());
                 tab.browser.missing = vec![tab.loading[index]];
-                tab.deliver_part(index);
+                tab.deliver_chunk(index);
                 tab.browser.missing.clear();
             }
             Self::RunWorker(kind) => _ = tab.run_worker(kind),
@@ -333,9 +333,9 @@ fn navigation() -> BoxedStrategy<Action> {
 fn late_effects() -> BoxedStrategy<Action> {
     prop_oneof![
         2 => prop::bool::weighted(0.7).prop_map(Action::SlowDown),
-        3 => any::<Index>().prop_map(Action::DeliverPart),
-        1 => any::<Index>().prop_map(Action::LosePart),
-        1 => one_of([BrowserMessage::RetryParts]),
+        3 => any::<Index>().prop_map(Action::DeliverChunk),
+        1 => any::<Index>().prop_map(Action::LoseChunk),
+        1 => one_of([BrowserMessage::RetryChunks]),
         1 => select(vec![WorkerKind::Prover, WorkerKind::Finder]).prop_map(Action::RunWorker),
     ]
     .boxed()

@@ -8,7 +8,7 @@ use ringside_viewer::state::notice::NoticeTone;
 use ringside_viewer::state::offer::GuideKind;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{Message, Part, Timer, ViewFrame, ViewModel};
+use ringside_viewer::{Chunk, Message, Timer, ViewFrame, ViewModel};
 
 use super::actions::Action;
 use crate::harness::{Browser, Tab};
@@ -32,9 +32,9 @@ impl Before {
         Self {
             was_paused: is_paused(&tab.model()),
             wanted_frame: tab.wants_frame,
-            could_store: tab.model().is_ready(Part::Url)
+            could_store: tab.model().is_ready(Chunk::Url)
                 && tab.loading.is_empty()
-                && !tab.model().has_download_failed(Part::Navigation),
+                && !tab.model().has_download_failed(Chunk::Navigation),
             person: form.chosen_coordinator.is_none().then_some(form.person),
             commands: lab.commands().to_vec(),
             position: position(lab),
@@ -83,7 +83,7 @@ impl Laws {
         let fragment = tab.fragment();
         let is_saving = tab.has_timer(Timer::SaveUrl) || !tab.loading.is_empty();
         let lacks_code =
-            model.has_download_failed(Part::Url) || model.has_download_failed(Part::Navigation);
+            model.has_download_failed(Chunk::Url) || model.has_download_failed(Chunk::Navigation);
         if !is_paused(&model) || is_saving || lacks_code {
             return;
         }

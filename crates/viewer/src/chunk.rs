@@ -1,13 +1,13 @@
-//! The parts of the app whose code is loaded when it is first needed.
+//! The chunks of the app whose code is loaded when it is first needed.
 
 use crate::state::layout::{Dialog, SidePanel};
 use crate::state::view::ViewKind;
 use crate::worker::WorkerKind;
 
-/// A part of the app that is loaded when it is first needed. It brings a [`Feature`](crate::Feature), components, or
+/// A chunk of the app that is loaded when it is first needed. It brings a [`Feature`](crate::Feature), components, or
 /// both.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Part {
+pub enum Chunk {
     /// Writing the run into the URL.
     Url,
     /// Opening other runs: links, scenarios, stories, and the browser's Back and Forward.
@@ -70,8 +70,8 @@ pub enum Part {
     View(ViewKind),
 }
 
-impl Part {
-    /// Returns the part whose feature sends jobs to a worker.
+impl Chunk {
+    /// Returns the chunk whose feature sends jobs to a worker.
     pub(crate) const fn that_asks(worker: WorkerKind) -> Self {
         match worker {
             WorkerKind::Finder => Self::Dialog(Dialog::Find),
@@ -83,7 +83,7 @@ impl Part {
         }
     }
 
-    /// Returns the parts whose data this part shows.
+    /// Returns the chunks whose data this chunk shows.
     pub(crate) const fn dependencies(self) -> &'static [Self] {
         match self {
             Self::Incident => &[Self::Lessons],
@@ -101,7 +101,7 @@ impl Part {
     }
 }
 
-/// How far the loading of a part has come.
+/// How far the loading of a chunk has come.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Loading {
     Requested,
@@ -110,43 +110,43 @@ pub(crate) enum Loading {
     Failed,
 }
 
-/// The parts that were requested.
+/// The chunks that were requested.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Parts(Vec<(Part, Loading)>);
+pub(crate) struct Chunks(Vec<(Chunk, Loading)>);
 
-impl Parts {
-    /// Returns the state of a part, or `None` if it was never requested.
-    pub(crate) fn state(&self, part: Part) -> Option<Loading> {
-        self.0.iter().find(|(other, _)| *other == part).map(|(_, state)| *state)
+impl Chunks {
+    /// Returns the state of a chunk, or `None` if it was never requested.
+    pub(crate) fn state(&self, chunk: Chunk) -> Option<Loading> {
+        self.0.iter().find(|(other, _)| *other == chunk).map(|(_, state)| *state)
     }
 
-    pub(crate) fn is_installed(&self, part: Part) -> bool {
-        self.state(part) == Some(Loading::Installed)
+    pub(crate) fn is_installed(&self, chunk: Chunk) -> bool {
+        self.state(chunk) == Some(Loading::Installed)
     }
 
     pub(crate) fn is_any_requested(&self) -> bool {
         self.0.iter().any(|(_, state)| *state == Loading::Requested)
     }
 
-    /// Lists the parts that did not arrive.
-    pub(crate) fn failed(&self) -> Vec<Part> {
+    /// Lists the chunks that did not arrive.
+    pub(crate) fn failed(&self) -> Vec<Chunk> {
         self.0
             .iter()
             .filter(|(_, state)| *state == Loading::Failed)
-            .map(|(part, _)| *part)
+            .map(|(chunk, _)| *chunk)
             .collect()
     }
 
-    /// Lets the parts that did not arrive be requested again once they are needed. The parts that load unasked wait
+    /// Lets the chunks that did not arrive be requested again once they are needed. The chunks that load unasked wait
     /// for "Try again".
     pub(crate) fn forget_failures(&mut self) {
-        self.0.retain(|(part, state)| {
-            *state != Loading::Failed || matches!(part, Part::Url | Part::Overlays)
+        self.0.retain(|(chunk, state)| {
+            *state != Loading::Failed || matches!(chunk, Chunk::Url | Chunk::Overlays)
         });
     }
 
-    pub(crate) fn set(&mut self, part: Part, state: Loading) {
-        self.0.retain(|(other, _)| *other != part);
-        self.0.push((part, state));
+    pub(crate) fn set(&mut self, chunk: Chunk, state: Loading) {
+        self.0.retain(|(other, _)| *other != chunk);
+        self.0.push((chunk, state));
     }
 }

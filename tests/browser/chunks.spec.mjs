@@ -1,8 +1,8 @@
-// The parts of the app: a first visit loads few of them, and one that does not arrive can be asked for again.
+// The chunks of the app: a first visit loads few of them, and one that does not arrive can be asked for again.
 import { expect, runUntilText, settle, test } from './clock.mjs';
 import { Ringside } from './ringside.mjs';
 
-/** The names of the program's parts that the app asks for, in that order. */
+/** The names of the program's chunks that the app asks for, in that order. */
 function asked(page) {
   const names = [];
   page.on('request', (request) => {
@@ -26,7 +26,7 @@ test.describe('on a first visit', { tag: '@release' }, () => {
     await ringside.click('Write');
     await settle(page);
     expect(names.filter((name) => !['input', 'operation'].includes(name))).toEqual([]);
-    // "Why?" opens the Messages view, which is in the part "views".
+    // "Why?" opens the Messages view, which is in the chunk "views".
     await expect(await ringside.explain()).toContainText('write colour');
     await expect.poll(() => names).toContain('operation');
     expect(names.filter((name) => !['input', 'operation', 'views'].includes(name))).toEqual([]);
@@ -60,7 +60,7 @@ test('without a network, the app offers no reload, and goes on when the network 
   await expect(page.getByRole('heading', { name: 'Learn how replication works' })).toBeVisible();
 });
 
-test('a part that is slow shows its progress below the top bar', { tag: '@release' }, async ({ page }) => {
+test('a chunk that is slow shows its progress below the top bar', { tag: '@release' }, async ({ page }) => {
   const ringside = await Ringside.open(page);
   let release;
   const isReleased = new Promise((resolve) => (release = resolve));
