@@ -44,6 +44,8 @@ pub(super) struct Checkpoints {
     first_distance: u64,
     /// The number of checkpoints that fit into the memory, judging by the last one.
     max_count: usize,
+    /// The number of entries that the run will probably have written at its goal.
+    expected_entries: u64,
 }
 
 impl Checkpoints {
@@ -59,7 +61,14 @@ impl Checkpoints {
             trail_distance: first_distance,
             first_distance,
             max_count: MAX_CHECKPOINTS,
+            expected_entries: 0,
         }
+    }
+
+    /// Spaces the next checkpoints for a run that goes on to `goal`. A long replay would otherwise make many that it drops again.
+    pub(super) fn plan_for(&mut self, lab: &Lab, goal: Instant) {
+        let growth = goal.as_us() as f64 / lab.now().as_us().max(1) as f64;
+        self.expected_entries = (lab.entries_written() as f64 * growth) as u64;
     }
 
     /// Keeps the present state, if it is far enough from the last checkpoint. If there is no room for it, it replaces
@@ -169,7 +178,10 @@ impl Checkpoints {
 
     /// Returns the distance from the last checkpoint to the next, which grows with the run.
     fn distance(&self) -> u64 {
-        self.first_distance.max(self.last_position() / self.max_count as u64)
+        let position = self.last_position();
+        // The traffic may end before the goal, so the estimate at most doubles the distance.
+        let length = self.expected_entries.clamp(position, 2 * position);
+        self.first_distance.max(length / self.max_count as u64)
     }
 
     fn last_position(&self) -> u64 {

@@ -142,6 +142,7 @@ impl Timeline {
     pub fn advance(&mut self, until: Instant, max_entries: u64) -> bool {
         let entry_limit = self.lab.entries_written().saturating_add(max_entries);
         loop {
+            self.checkpoints.plan_for(&self.lab, until);
             let remaining = entry_limit.saturating_sub(self.lab.entries_written());
             let max_entries = remaining.min(self.checkpoints.entries_until_next(&self.lab));
             let has_reached_until = match self.checkpoints.trail_start(&self.lab, until) {

@@ -142,7 +142,9 @@ impl ViewParams {
                 "with" | "without" | "spot" => params.emphasis.read(name, &value),
                 "panel" => params.panel = OpenPanel::parse(&value),
                 "after" => {
-                    params.curve_time_ms = value.parse().ok().filter(|ms| (0.0..1e9).contains(ms));
+                    // `str::parse` would add a table of 10 KB to the first download.
+                    params.curve_time_ms =
+                        serde_json::from_str(&value).ok().filter(|ms| (0.0..1e9).contains(ms));
                 }
                 "windows" => params.has_full_windows = value == "full",
                 "percentile" => {
