@@ -213,6 +213,12 @@ const CAUSES: &[Claim] = &[
 ];
 
 const WRITES: &[Claim] = &[
+    ("The write carried the context of blue, which it replaces", |facts, _| {
+        let key = facts.lab.key(super::KEY);
+        let has_siblings =
+            |node| facts.node(node).disk.get(&key).is_some_and(|held| held.len() > 1);
+        facts.write().has_succeeded() && !nodes().any(has_siblings)
+    }),
     ("* stored yellow, so Ann’s write succeeded with W = *", |facts, parts| {
         let write = facts.write();
         write.has_succeeded()

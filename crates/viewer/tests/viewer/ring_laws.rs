@@ -9,6 +9,7 @@ use proptest::test_runner::TestRunner;
 use ringside_lab::format::client_text;
 use ringside_lab::scenario::{Cluster, Tokens};
 use ringside_lab::settings::Order;
+use ringside_lab::story::RingDetail;
 use ringside_lab::story::opening;
 use ringside_lab::views::ring::{Role, WalkStepKind};
 use ringside_lab::{
@@ -74,7 +75,10 @@ fn check_ring(tab: &mut Tab, context: &str) {
                     "{context}: {message:?} covers a text"
                 );
             }
-            if !shows_ranges {
+            if picture.model.selection.hides(RingDetail::Walk) {
+                let has_card = scene.groups.iter().any(|group| group.key.starts_with("card "));
+                assert!(!has_card && picture.texts_of("walk").is_empty(), "{context}: not hidden");
+            } else if !shows_ranges {
                 picture.the_walk_names_the_preference_list();
                 picture.each_card_equals_its_disk();
             }
@@ -363,6 +367,7 @@ pub(crate) fn cluster_with_zones(
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn the_ring_is_right_with_any_zones_and_data_centres() {
     choose_language();
     let shapes: Vec<(u16, u16)> =

@@ -2,6 +2,7 @@
 
 use ringside_lab::format::{short_key, short_value};
 use ringside_lab::frame::{Frame, KeyFrame, OperationFrame, VersionFrame};
+use ringside_lab::scenario::LatencyModel;
 use ringside_lab::settings::Order;
 use ringside_lab::views::ring::{Caption, Topic};
 use ringside_lab::views::versions::lineage;
@@ -352,6 +353,14 @@ impl Claims<'_> {
             let last = frame.key.as_ref()?.replicas.iter().rev().take(items(nodes).len());
             n.parse() == Ok(frame.quorum.n())
                 && names_nodes(nodes, last.map(|replica| replica.node))
+        } else if let Some([ms, mailbox]) =
+            parts(text, "A node takes * ms per message on average, and can queue *.")
+        {
+            let mean_ms = frame.service.time.as_ref().and_then(LatencyModel::mean_ms);
+            mean_ms.is_some_and(|mean_ms| format!("{mean_ms:.1}") == ms)
+                && frame.service.mailbox.to_string() == mailbox
+        } else if text == "Nodes handle messages instantly." {
+            frame.service.time.is_none()
         } else if text.starts_with("Clients ask ") {
             text.contains("always the same")
                 == (frame.coordinator_choice == ringside_lab::CoordinatorChoice::Fixed)
