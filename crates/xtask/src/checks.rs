@@ -33,6 +33,11 @@ const MANUAL_TEST: &str =
 /// The argument with which Playwright runs only the browser tests of the quick suite.
 const QUICK_TESTS: &str = "--grep=@quick";
 
+/// The test programs of the quick suite. Between them they cover each mechanism of the store and each view. The other
+/// programs are left out because of their compile time: unit tests compile their crate a second time.
+const QUICK_PROGRAMS: [&str; 7] =
+    ["store", "cluster", "staleness", "checker", "lab", "viewer", "golden"];
+
 /// The name of the cargo profile in which the tests are compiled.
 const TEST_PROFILE: &str = "checked";
 
@@ -57,12 +62,13 @@ struct Check {
 
 /// All checks, in the order in which they run. Each check comes after its prerequisites.
 #[rustfmt::skip]
-const CHECKS: [Check; 26] = [
+const CHECKS: [Check; 27] = [
     Check { name: "tidy", description: "the house rules", prerequisites: &[], programs: &[], is_affected_by: |_| true, run: check_tidy },
     Check { name: "format", description: "rustfmt", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_formatting, run: check_format },
     Check { name: "clippy", description: "lints, natively", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_packages_outside_web, run: check_clippy },
     Check { name: "clippy-wasm", description: "lints, for wasm", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_any_package, run: check_clippy_wasm },
-    Check { name: "tests", description: "unit, property and whole-cluster tests", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_native_tests, run: check_tests },
+    Check { name: "quick-tests", description: "the native tests of the store, its measurement and the app", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_native_tests, run: check_quick_tests },
+    Check { name: "tests", description: "all unit, property and whole-cluster tests", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_native_tests, run: check_tests },
     Check { name: "served-app", description: "the app as `serve` builds it", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_site, run: check_served_app },
     Check { name: "quick-browser", description: "its start, digests, demo, a lesson and a puzzle in Chromium", prerequisites: &["served-app"], programs: &[CHROMIUM], is_affected_by: Changes::affects_site, run: check_quick_browser },
     Check { name: "served-browser", description: "all of that build in Chromium", prerequisites: &["served-app"], programs: &[CHROMIUM], is_affected_by: Changes::affects_site, run: check_served_browser },
@@ -87,14 +93,15 @@ const CHECKS: [Check; 26] = [
 ];
 
 /// The checks of a plain `cargo xtask test`.
-const DEFAULT_CHECKS: [&str; 3] = ["tests", "served-app", "quick-browser"];
+const DEFAULT_CHECKS: [&str; 3] = ["quick-tests", "served-app", "quick-browser"];
 
 /// The last lines of a plain `cargo xtask test`.
-const WHAT_ALL_ADDS: &str = "This was the quick suite. `cargo xtask test --all` adds the slow tests at their full sizes,\n\
+const WHAT_ALL_ADDS: &str = "This was the quick suite. `cargo xtask test --all` adds all other native tests, at their full sizes,\n\
     all browser tests, the lints, the swarm, the release site, Firefox and WebKit.";
 
-/// The checks that `--all` leaves out, because `site` and `browser` do the same and more.
-const REPEATED_CHECKS: [&str; 4] = ["served-app", "quick-browser", "served-browser", "smoke"];
+/// The checks that `--all` leaves out, because `tests`, `site` and `browser` do the same and more.
+const REPEATED_CHECKS: [&str; 5] =
+    ["quick-tests", "served-app", "quick-browser", "served-browser", "smoke"];
 
 /// The checks that rarely break. `--ci` leaves them out.
 const RARE_CHECKS: [&str; 5] = ["wasm", "trunk", "single-file", "firefox", "webkit"];
@@ -259,6 +266,13 @@ fn check_clippy_wasm(context: &Context) -> Result<()> {
     context.times.run_compilation(clippy, SEE_ABOVE)
 }
 
+fn check_quick_tests(context: &Context) -> Result<()> {
+    let programs = QUICK_PROGRAMS.map(|name| format!("--test={name}"));
+    let cargo = || test_runner(context).args(&programs);
+    context.times.run_compilation(cargo().arg("--no-run"), SEE_ABOVE)?;
+    context.times.run_tests(cargo().arg("--no-fail-fast"), SEE_ABOVE)
+}
+
 fn check_tests(context: &Context) -> Result<()> {
     run_native_tests(context, None, SEE_ABOVE)
 }
@@ -269,7 +283,7 @@ fn check_bundler(context: &Context) -> Result<()> {
     context.times.run_tests(bundler_tests, SEE_ABOVE)
 }
 
-/// Runs the native tests, in parallel where cargo-nextest is installed.
+/// Runs all native tests.
 ///
 /// `seed` replaces the fixed seed of the property tests, and `advice` is printed if a test fails.
 pub(crate) fn run_native_tests(context: &Context, seed: Option<u64>, advice: &str) -> Result<()> {
@@ -278,10 +292,7 @@ pub(crate) fn run_native_tests(context: &Context, seed: Option<u64>, advice: &st
         Suite::Quick => Sizes::Quick,
         Suite::Ci | Suite::All => Sizes::Ci,
     };
-    let has_nextest = crate::program::succeeds("cargo", &["nextest", "--version"]);
-    let subcommand: &[&str] =
-        if has_nextest { &["nextest", "run", "--cargo-profile"] } else { &["test", "--profile"] };
-    let cargo = || test_command(context, subcommand).arg("--tests");
+    let cargo = || test_runner(context).arg("--tests");
     context.times.run_compilation(cargo().arg("--no-run"), SEE_ABOVE)?;
     let mut tests = cargo().arg("--no-fail-fast");
     if let Some(value) = sizes.variable_value() {
@@ -292,6 +303,14 @@ pub(crate) fn run_native_tests(context: &Context, seed: Option<u64>, advice: &st
         tests = tests.env(PROPTEST_SEED_VARIABLE, seed.to_string());
     }
     context.times.run_tests(tests, advice)
+}
+
+/// Returns the command that runs native tests, in parallel where cargo-nextest is installed.
+fn test_runner(context: &Context) -> Invocation {
+    let has_nextest = crate::program::succeeds("cargo", &["nextest", "--version"]);
+    let subcommand: &[&str] =
+        if has_nextest { &["nextest", "run", "--cargo-profile"] } else { &["test", "--profile"] };
+    test_command(context, subcommand)
 }
 
 /// Returns a cargo command for native tests. `subcommand` ends with the flag that takes the profile. All of these
@@ -472,17 +491,17 @@ mod tests {
 
     #[test]
     fn the_long_checks_run_only_with_all() {
-        assert_eq!(names(&[]), ["tests", "served-app", "quick-browser"]);
+        assert_eq!(names(&[]), ["quick-tests", "served-app", "quick-browser"]);
         let left_out = |suite| -> Vec<&str> {
             let names = CHECKS.iter().map(|check| check.name);
             names.filter(|name| !is_in_suite(name, suite)).collect()
         };
         assert_eq!(
             left_out(Suite::All),
-            ["served-app", "quick-browser", "served-browser", "smoke"]
+            ["quick-tests", "served-app", "quick-browser", "served-browser", "smoke"]
         );
         assert_eq!(
-            left_out(Suite::Ci)[3..],
+            left_out(Suite::Ci)[4..],
             ["wasm", "smoke", "trunk", "single-file", "firefox", "webkit"]
         );
     }

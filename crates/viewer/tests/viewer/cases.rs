@@ -279,6 +279,7 @@ fn shares_of_siblings(tab: &mut Tab) -> [f64; 2] {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn with_shared_keys_r_decides_how_many_conflicts_a_partition_makes() {
     for seed in 1..=size(1, 3) {
         for (r, w, shares, reason) in [
@@ -300,6 +301,7 @@ fn with_shared_keys_r_decides_how_many_conflicts_a_partition_makes() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn a_sloppy_quorum_makes_the_conflicts_again_and_last_write_wins_hides_them() {
     let mut tab = under_traffic(1, 2, 2);
     tab.send(Message::SwitchMechanism(SloppyQuorum, true));

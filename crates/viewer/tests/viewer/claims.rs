@@ -225,6 +225,7 @@ fn has_hot_replicas(bars: &[Bar]) -> bool {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn every_control_proves_its_point() {
     let mut failed = Vec::new();
     for (name, steps) in CLAIMS {
@@ -239,6 +240,7 @@ fn every_control_proves_its_point() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn stale_copies_fall_further_with_read_repair_than_by_new_writes_alone() {
     for seed in 1..=3 {
         let [without, with] = [false, true].map(|on| {
@@ -257,6 +259,7 @@ fn stale_copies_fall_further_with_read_repair_than_by_new_writes_alone() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn the_replicas_agree_later_if_anti_entropy_is_rare() {
     for seed in 1..=3 {
         let rare = Set(|settings| settings.anti_entropy.period = Duration::from_secs(30));

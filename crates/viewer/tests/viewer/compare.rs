@@ -38,6 +38,7 @@ pub(crate) fn measure_until(
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn a_first_visit_is_advised_a_majority_and_the_live_chart_agrees() {
     let mut tab = Tab::first_visit();
     let compared = measure_until(&mut tab, |frame| frame.answer.is_some());

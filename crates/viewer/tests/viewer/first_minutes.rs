@@ -151,6 +151,7 @@ fn another_action_ends_the_steps_and_undo_returns_to_each_of_them() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn undo_and_the_back_key_take_back_one_step_with_its_view_also_after_a_reload() {
     let mut tab = at_first_answer(Browser::default());
     up_to_the_conflict(&mut tab);

@@ -93,6 +93,7 @@ fn assert_grades(name: &str, assignment: Assignment, links: &[String]) {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn every_assignment_passes_with_the_link_of_each_button_and_doing_nothing_fails() {
     let mut teacher = Browser::default().open("?teach=all");
     teacher.send(TeachMessage::SetLevels(LEVELS.to_owned()));

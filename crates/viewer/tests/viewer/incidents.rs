@@ -52,6 +52,7 @@ pub(crate) fn the_cause_is_hidden(tab: &Tab) {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn each_incident_pages_and_can_be_solved_from_its_address() {
     for name in one_in(4, INCIDENTS) {
         let lesson = built_in(name).expect("an incident").expect("it is valid");
@@ -117,6 +118,7 @@ fn a_wrong_diagnosis_gets_evidence_and_a_wrong_action_runs() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn the_review_is_a_postmortem_and_survives_a_reload() {
     let mut tab = Browser::default().open("?lesson=checkout-errors");
     diagnose(&mut tab, Cause::Clock, A);

@@ -70,6 +70,7 @@ fn the_keys_for_a_larger_n_are_seen_on_their_way() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn a_key_that_moves_in_a_join_is_no_hint() {
     let mut tab = after_one_write();
     let mut words = std::collections::BTreeSet::new();

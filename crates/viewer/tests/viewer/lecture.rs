@@ -129,6 +129,7 @@ fn go_on_under_traffic(tab: &mut Tab) {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn a_lecture_of_twenty_steps_keeps_its_thread() {
     let mut tab = after_one_write();
     make_a_conflict(&mut tab);

@@ -67,10 +67,10 @@ fn a_released_file_link_and_stored_entry_open_whole() {
         dropped.drop_file("lecture.json", file);
         let mut browser = Browser::default();
         browser.storage.insert("ringside.lectures", stored.to_owned());
-        let own = browser.open(&format!("?lecture={}", stored.split(' ').next().unwrap()));
-        let linked = Browser::default().open(link.trim().rsplit('#').next().unwrap());
-        for mut tab in [dropped, own, linked] {
-            assert_opens_whole(&mut tab, file);
+        let mut own = browser.open(&format!("?lecture={}", stored.split(' ').next().unwrap()));
+        let mut linked = Browser::default().open(link.trim().rsplit('#').next().unwrap());
+        for tab in [&mut dropped, &mut own, &mut linked] {
+            assert_opens_whole(tab, file);
         }
     }
 }

@@ -330,6 +330,7 @@ pub(crate) fn play_to_end(tab: &mut Tab) -> Vec<usize> {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn each_class_plan_plays_to_its_end_and_is_nobodys_progress() {
     for minutes in PLAN_MINUTES {
         let mut tab = Tab::first_visit();
@@ -495,6 +496,7 @@ fn a_step_whose_run_has_changed_plays_and_one_that_is_damaged_says_why() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn a_step_far_into_the_traffic_gets_a_warning() {
     let mut tab = Tab::with_new_lecture();
     tab.send(Message::SwitchTraffic(true));

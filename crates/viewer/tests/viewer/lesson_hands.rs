@@ -58,6 +58,7 @@ fn tap_everything_else(tab: &mut Tab, question: &Question) {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn every_wrong_choice_with_a_line_has_its_own_run_and_only_the_first_answer_counts() {
     let mut hands_on = Vec::new();
     for name in LESSONS {
@@ -136,6 +137,7 @@ fn a_step_that_says_crash_a_accepts_that_on_a() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn practice_continues_the_last_run_also_after_a_reload() {
     for name in LESSONS {
         let mut tab = open(name);

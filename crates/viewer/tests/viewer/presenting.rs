@@ -128,6 +128,7 @@ fn a_title_goes_with_its_line_also_after_a_reload() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn typing_skips_the_gossip_of_a_long_wait_and_the_finished_run_has_its_digest() {
     let text = "with hinted handoff\nwait 1h\nAnn reads x";
     let exact = Script::parse(text)

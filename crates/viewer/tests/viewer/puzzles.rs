@@ -4,6 +4,7 @@ use ringside_lab::model_checking::{Question, RunStep};
 use ringside_teaching::course::Unit;
 use ringside_teaching::puzzle::{Design, LEVELS, Level, PuzzleProgress, Task};
 use ringside_viewer::drawing::scene::{Rect, Size};
+use ringside_viewer::guide::StoryState;
 use ringside_viewer::modes::example::ExampleMessage;
 use ringside_viewer::modes::puzzle::picture::BoardLayout;
 use ringside_viewer::modes::puzzle::{Action, PuzzleFrame, PuzzleMessage, Table, Tap};
@@ -307,7 +308,7 @@ fn the_moves_of_a_solution_can_be_watched_without_becoming_the_watchers() {
     student.send(RunMessage::OpenPuzzle("all".to_owned()));
     for tab in [&mut student, &mut teacher] {
         tab.send(PuzzleMessage::WatchSolution("old-news"));
-        tab.wait_until(|model| model.guide.story().is_some_and(|story| story.is_at_end()));
+        tab.wait_until(|model| model.guide.story().is_some_and(StoryState::is_at_end));
         assert_eq!(tab.model().title, "Old news");
     }
     assert!(!teacher.browser.storage.contains_key(StorageKey::Puzzles.name()));
@@ -389,6 +390,7 @@ fn a_random_player_wins_by_doing_what_the_hints_say() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn the_largest_puzzles_have_room_for_all_their_messages() {
     let mut random = 11;
     for node_count in 1..=12 {

@@ -35,6 +35,7 @@ fn at_second_step(name: &str) -> Tab {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn every_built_in_run_returns_to_its_step() {
     for built_in in one_in(8, BUILT_IN) {
         let name = built_in.name;

@@ -283,6 +283,7 @@ fn every_shape_is_valid_and_spreads_its_nodes_evenly() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn every_built_in_run_can_be_edited_and_given_another_cluster_at_its_end() {
     for built_in in one_in(5, BUILT_IN.iter()) {
         let mut lab = Lab::open(built_in.scenario().expect("a scenario")).expect("a run");
@@ -407,6 +408,7 @@ fn a_run_reproduces_its_latency_file_and_says_when_it_does_not() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn predicted_takes_the_staler_coordinator_for_a_latency_file() {
     let mut tab = open();
     tab.set_quorum(3, 1, 1);

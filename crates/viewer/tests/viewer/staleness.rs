@@ -242,6 +242,7 @@ fn ages_climb_until_the_partition_heals() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn stale_replicas_stay_after_a_partition_until_something_repairs_them() {
     // For each seed, the stale replicas at the heal, 8 s later, and 32 s later.
     let counts = |change: &dyn Fn(&mut Settings)| -> Vec<[f64; 3]> {

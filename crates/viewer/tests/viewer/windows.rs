@@ -126,6 +126,7 @@ fn a_sibling_does_not_close_a_window() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn a_click_on_a_second_opens_a_stale_read_of_that_second_however_old() {
     let mut tab = with_traffic();
     tab.set_quorum(3, 1, 1);

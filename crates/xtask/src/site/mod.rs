@@ -157,10 +157,12 @@ fn compile(context: &Context, profile: Profile) -> Result<()> {
     let app_name = &context.packages()?.app()?.name;
     let app_build = Invocation::cargo(&context.project)
         .args(["rustc", "--target", WASM_TARGET, "-p", app_name, "--bin", app_name])
-        .args(["--profile", profile.name]);
-    // To split the app, the bundler needs its symbol names and relocations. The bundler removes both afterwards.
-    let split_arguments = ["--features=split", "--", "-Clink-arg=--emit-relocs", "-Cstrip=none"];
-    let app_build = app_build.args(split_arguments.iter().filter(|_| profile.is_split));
+        .args(["--profile", profile.name])
+        .args(profile.is_split.then_some("--features=split"))
+        // The bundler needs the app's list of WebAssembly features, and to split it also its symbol names and relocations.
+        // It removes the names and relocations afterwards.
+        .args(["--", "-Cstrip=none"])
+        .args(profile.is_split.then_some("-Clink-arg=--emit-relocs"));
     // With xtask selected too, cargo keeps the features of their common libraries, and does not compile those again.
     let bundler_build = Invocation::cargo(&context.project)
         .args(["build", "-p", BUNDLER, "-p", "xtask", "--bin", profile.bundler()])

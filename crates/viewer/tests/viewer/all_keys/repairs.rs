@@ -28,6 +28,7 @@ fn tally(tab: &Tab) -> Vec<(u64, String)> {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn after_a_partition_reads_fix_the_hot_keys_and_anti_entropy_the_rest() {
     for seed in seeds() {
         let mut tab = under_traffic(seed, 1, 1);
@@ -67,6 +68,7 @@ fn after_a_partition_reads_fix_the_hot_keys_and_anti_entropy_the_rest() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn hints_pile_up_while_a_node_is_down_and_clear_its_backlog_at_once() {
     for seed in seeds() {
         let mut tab = under_traffic(seed, 1, 2);
@@ -111,6 +113,7 @@ fn the_tally_credits_neither_streaming_for_fallbacks_nor_new_writes_for_late_one
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn a_join_a_leave_and_a_larger_n_show_arrows_at_the_pace_of_the_traffic() {
     type Change = fn(&mut Tab);
     let changes: [(Change, &str); 3] = [

@@ -118,6 +118,7 @@ proptest! {
     }
 
     #[test]
+    #[ignore = "a long run: `cargo xtask test --all` includes it"]
     fn with_all_keys(
         store in prop::collection::vec(other_store(), 0..4),
         is_partitioned: bool,
@@ -132,6 +133,7 @@ proptest! {
     }
 
     #[test]
+    #[ignore = "a long run: `cargo xtask test --all` includes it"]
     fn from_the_traffic_to_its_cases(steps in prop::collection::vec((action(), any::<[Index; 2]>()), 1..5)) {
         let begin = [Action::Send(Message::SwitchTraffic(true)), Action::ClickPartition, Action::Wait(1_500)];
         let show = Action::Send(LayoutMessage::ShowRing(RingPictureKind::AllKeys).into());
@@ -154,6 +156,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(large_size(1, 20, 60)))]
 
     #[test]
+    #[ignore = "a long run: `cargo xtask test --all` includes it"]
     fn in_every_lesson(visits in prop::collection::vec(actions(), LESSONS.len())) {
         for (name, actions) in LESSONS.iter().zip(visits) {
             visit(&format!("?lesson={name}"), false, false, &actions);
@@ -165,6 +168,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(large_size(3, 15, 30)))]
 
     #[test]
+    #[ignore = "a long run: `cargo xtask test --all` includes it"]
     fn in_an_incident(name in prop::sample::select(INCIDENTS), actions in actions()) {
         let mut tab = Browser::default().open(&format!("?lesson={name}"));
         let scenario = tab.model().scenario.clone();

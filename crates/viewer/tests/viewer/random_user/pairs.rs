@@ -190,6 +190,7 @@ fn try_pair(Pair { actions, gap_ms }: Pair) {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn the_laws_hold_for_every_pair_of_actions() {
     // The steps are primes, so that a part has every kind in both places, and both gaps.
     let pairs: Vec<Pair> = all_pairs().into_iter().step_by(large_size(307, 11, 1)).collect();

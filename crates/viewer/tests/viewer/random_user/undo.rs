@@ -170,6 +170,7 @@ proptest! {
     }
 
     #[test]
+    #[ignore = "a long run: `cargo xtask test --all` includes it"]
     fn undo_and_redo_pass_every_state_of_a_lecture(moves in moves()) {
         assert_undo_and_redo_pass_all_states(Tab::with_new_lecture(), &moves);
     }
