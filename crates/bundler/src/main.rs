@@ -43,7 +43,9 @@ fn split(app: &Path, folder: &Path) -> Result<()> {
     let split = transform(options).map_err(|error| anyhow!("the page can't be split: {error}"))?;
     bind(&main, folder)?;
     fs::remove_file(&main)?;
-    shrink(&folder.join(format!("{MAIN}_bg.wasm")))?;
+    let program = folder.join(format!("{MAIN}_bg.wasm"));
+    shorten_imports(&program, &main.with_extension("js"))?;
+    shrink(&program)?;
     for module in split.split_modules {
         shrink(&module)?;
     }
@@ -85,6 +87,21 @@ fn pack_shared_modules(mut needs: Needs, folder: &Path) -> Result<Needs> {
         fs::write(folder.join(name).with_extension("wasm"), pack.into_file())?;
     }
     Ok(needs)
+}
+
+/// Numbers the functions that a program imports from its bindings. Their generated names end in hashes, which do not
+/// compress, and which the first download would otherwise hold twice.
+fn shorten_imports(program: &Path, bindings: &Path) -> Result<()> {
+    let mut module = ModuleConfig::new().parse_file(program)?;
+    let mut script = fs::read_to_string(bindings)?;
+    let generated = module.imports.iter_mut().filter(|import| import.name.starts_with("__wbg_"));
+    for (number, import) in generated.enumerate() {
+        let short_name = format!("f{number}");
+        script = script.replace(&import.name, &short_name);
+        import.name = short_name;
+    }
+    fs::write(bindings, script)?;
+    Ok(fs::write(program, module.emit_wasm())?)
 }
 
 /// Removes the names, unused types and padded numbers that splitting leaves behind in a chunk.
