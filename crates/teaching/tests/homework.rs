@@ -200,6 +200,15 @@ fn no_name_is_taken_from_a_file_that_is_not_utf_8() {
         assert_eq!((&*mia.name, &mia.links, &mia.doubt), ("mia", &vec![link(3)], &None));
         assert_eq!((&*list.name, list.links.len(), list.unread.len()), ("list", 0, 1));
     }
+
+    // As one student's folder, the list and the file share a row.
+    let rows = Class::read(&folder, Layout::Folder).expect("a class").submissions;
+    let grade = Gradebook::new(Assignment::Challenge(Arc::new(lesson("quorums")))).grade(&rows[0]);
+    assert_eq!((rows.len(), grade.points(), &grade.link), (1, None, &None));
+    assert!(
+        grade.submission.doubt.as_ref().is_some_and(|doubt| doubt.contains("may be a class list"))
+    );
+    assert!(grade.failure().is_some_and(|reason| reason.contains("list.csv: line 2 is not UTF-8")));
 }
 
 #[test]

@@ -23,7 +23,7 @@ pub enum SubmissionError {
     /// Her files hold no link.
     #[error("{}", text!("there is no link"))]
     NoLink,
-    /// She has no link, and one of her files cannot be read.
+    /// A file cannot be read, and there is no link or that file may be a class list.
     #[error(transparent)]
     File(UnreadableFile),
     /// Her link holds no run of the challenge.
@@ -147,6 +147,7 @@ impl Gradebook {
             (Ok(one), Ok(other)) => one.compare(other),
             _ => one.is_ok().cmp(&other.is_ok()),
         });
+        let best = best.filter(|_| !submission.has_unread_list);
         let no_link = || {
             Err(submission
                 .unread

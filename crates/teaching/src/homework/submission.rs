@@ -35,6 +35,8 @@ pub struct Submission {
     pub(super) is_in_table: bool,
     /// A doubt about its signature, its number or its encoding. No layout settles that, so only the grade has it as its `doubt`.
     pub(super) identity_doubt: Option<String>,
+    /// Whether an unread file may be a class list. The row may then be several students, so it gets no points.
+    pub(super) has_unread_list: bool,
     /// The number of links in her files, including equal ones.
     pub(super) link_count: usize,
 }
@@ -75,6 +77,7 @@ impl Submission {
                         "{name} has several links and is not UTF-8, so it may be a class list",
                         name = file.label()
                     ));
+                    submission.has_unread_list = true;
                     submission.unread.push(error.clone());
                 }
                 Content::OtherEncoding { error, .. } | Content::Unreadable(error) => {
@@ -100,6 +103,7 @@ impl Submission {
     /// Adds the links of a text that the teacher has copied from her unread files.
     pub fn add_pasted(&mut self, name: &str, text: &str) {
         self.unread.clear();
+        self.has_unread_list = false;
         self.merge(Self::of_item(&Item::pasted(name, text.as_bytes())));
     }
 
@@ -110,6 +114,7 @@ impl Submission {
         self.doubt = self.doubt.take().or(other.doubt);
         self.identity_doubt = self.identity_doubt.take().or(other.identity_doubt);
         self.unread.extend(other.unread);
+        self.has_unread_list |= other.has_unread_list;
         self.texts.extend(other.texts);
         self.link_count += other.link_count;
         self.files.extend(other.files);
