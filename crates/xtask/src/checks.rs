@@ -34,9 +34,8 @@ const MANUAL_TEST: &str =
 const QUICK_TESTS: &str = "--grep=@quick";
 
 /// The test programs of the quick suite. Between them they cover each mechanism of the store and each view. The other
-/// programs are left out because of their compile time: unit tests compile their crate a second time.
-const QUICK_PROGRAMS: [&str; 7] =
-    ["store", "cluster", "staleness", "checker", "lab", "viewer", "golden"];
+/// programs take too long to compile or to run; unit tests compile their crate a second time.
+const QUICK_PROGRAMS: [&str; 6] = ["store", "cluster", "staleness", "checker", "viewer", "golden"];
 
 /// The name of the cargo profile in which the tests are compiled.
 const TEST_PROFILE: &str = "checked";
