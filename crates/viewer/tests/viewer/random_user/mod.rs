@@ -24,6 +24,7 @@ use ringside_teaching::lesson::{INCIDENTS, LESSONS};
 use ringside_test_size::large_size;
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
+use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::{RingPictureKind, ViewKind};
 use ringside_viewer::{LayoutMessage, Message, Shortcut, TimeMessage};
 
@@ -57,6 +58,18 @@ fn visit(fragment: &str, is_fixed_speed: bool, reduced_motion: bool, actions: &[
         Some(offer) => _ = same_screen::assert_same_after(&mut tab, *offer),
         None => _ = same_screen::reopen(&mut tab),
     }
+}
+
+#[test]
+fn a_reload_keeps_the_arrows_if_there_were_more_transfers_than_are_drawn() {
+    let show = Action::Send(LayoutMessage::ShowRing(RingPictureKind::AllKeys).into());
+    let play = Action::Send(Message::SwitchTraffic(true));
+    let watch = |action| [play.clone(), action, show.clone(), Action::Wait(1_500), Action::Settle];
+    let actions = [
+        Action::Send(Command::Quorum { n: 4, r: 1, w: 1 }.into()),
+        Action::Send(Message::Request(Verb::Put)),
+    ];
+    visit("", false, false, actions.map(watch).as_flattened());
 }
 
 #[test]

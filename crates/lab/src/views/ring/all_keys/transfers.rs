@@ -32,8 +32,8 @@ pub struct KeyTransfer {
 
 #[derive(Clone, Debug, Default)]
 pub struct RecentTransfers {
-    /// The transfers, in the order in which they began. A listed transfer stays, and others wait for its place.
-    pub list: Vec<KeyTransfer>,
+    /// The transfers, in the order in which they began.
+    list: Vec<KeyTransfer>,
     /// The handoffs that carry hints, with their times. Their receiver cannot tell a hint from a moved key.
     hint_handoffs: SortedMap<RequestId, Instant>,
     /// The number of the first journal entry that has not been read.
@@ -41,6 +41,11 @@ pub struct RecentTransfers {
 }
 
 impl RecentTransfers {
+    /// Lists the earliest transfers. A listed transfer stays, and the others wait for its place.
+    pub fn listed(&self) -> &[KeyTransfer] {
+        &self.list[..self.list.len().min(MAX_TRANSFERS)]
+    }
+
     /// Reads the new entries of the journal, and forgets the transfers that are older than `kept_for`.
     pub fn update(&mut self, lab: &Lab, kept_for: Duration) {
         let is_recent = |transfer: &KeyTransfer| lab.now().since(transfer.at) <= kept_for;
@@ -50,8 +55,7 @@ impl RecentTransfers {
             let is_same = |known: &KeyTransfer| KeyTransfer { at: new.at, ..*known } == new;
             match self.list.iter().position(is_same) {
                 Some(index) => self.list[index] = new,
-                None if self.list.len() < MAX_TRANSFERS => self.list.push(new),
-                None => {}
+                None => self.list.push(new),
             }
         }
         self.next_entry = lab.entries_written();

@@ -176,7 +176,7 @@ impl Feature for AllKeys {
             stale_nodes,
             lost_writes: (settings.order() == Order::LastWriteWins).then(|| lab.lost_writes()),
             repaired_ticks: self.repaired_ticks.clone(),
-            transfers: self.transfers.list.clone(),
+            transfers: self.transfers.listed().to_vec(),
             fetches: if settings.streaming.on { fetches(lab) } else { Vec::new() },
             cards: cards(lab, &snapshot.sides),
             are_quorums_equal: quorum.r() == quorum.w()
