@@ -26,6 +26,8 @@ struct Acknowledged {
     converged: Option<Instant>,
     /// Whether one of them had a later write then whose writer had not seen it.
     lost: bool,
+    /// Whether the replicas that were up had lost it at some look, and no replica that was down held it.
+    is_lost_while_down: bool,
     /// The replicas that held it at the last look.
     holders: Vec<NodeId>,
     /// Whether one of these has replaced it with a write that began after its ok, and had no answer yet.
@@ -118,6 +120,7 @@ impl Naive {
                             entries,
                             converged: None,
                             lost: false,
+                            is_lost_while_down: false,
                             holders: Vec::new(),
                             is_overwritten: false,
                         });
@@ -158,14 +161,25 @@ impl Naive {
                 replicas.iter().copied().filter(|node| holds(node, version.dot)).collect();
             let is_overwritten = self.writes[index].is_overwritten
                 || self.writes[index].holders.iter().any(holds_next_write);
-            let has = |node| held(node).is_some_and(|siblings| self.has(siblings, version));
-            let seen = |node| held(node).is_some_and(|siblings| has_seen(siblings, version));
+            let has =
+                |node: &NodeId| held(node).is_some_and(|siblings| self.has(siblings, version));
+            let seen =
+                |node: &NodeId| held(node).is_some_and(|siblings| has_seen(siblings, version));
             let lost = !is_overwritten && !replicas.iter().all(seen);
             let must_wait = lost && !holders.is_empty() && replicas.iter().any(holds_next_write);
             let converged = (replicas.iter().all(has) && !must_wait).then(|| lab.now());
+            let is_up = |node: &NodeId| lab.cluster().node(*node).is_some_and(|node| node.up);
+            let up = || replicas.iter().filter(|node| is_up(node));
+            let is_lost_while_down = self.writes[index].is_lost_while_down
+                || (!replicas.iter().all(is_up)
+                    && !is_overwritten
+                    && holders.iter().all(is_up)
+                    && up().all(has)
+                    && !up().all(seen));
             self.writes[index] = Acknowledged {
                 converged,
                 lost,
+                is_lost_while_down,
                 holders,
                 is_overwritten,
                 ..self.writes[index].clone()
@@ -356,12 +370,17 @@ proptest! {
             naive.writes.iter().partition(|write| write.converged.is_some());
         let convergence = &measured.convergence_ms;
         let (lost, converged): (Vec<_>, Vec<_>) = converged.into_iter().partition(|write| write.lost);
-        prop_assert_eq!(convergence.writes, converged.len() as u64);
-        prop_assert_eq!(convergence.pending, pending.len() as u64);
-        prop_assert_eq!(convergence.lost, lost.len() as u64);
-        prop_assert!(latest_wins || lost.is_empty());
-        let slowest = converged.iter().filter_map(|write| Some(write.converged?.since(write.at).as_us())).max();
-        prop_assert_eq!(us(convergence.max), slowest.unwrap_or(0));
+        // The oracle need not wait for a replica that is down before it calls a write lost. All other counts are exact.
+        let is_certain = |write: &&&Acknowledged| !write.is_lost_while_down;
+        for (count, writes) in [(convergence.writes, &converged), (convergence.pending, &pending)] {
+            prop_assert!((writes.iter().filter(is_certain).count()..=writes.len()).contains(&(count as usize)));
+        }
+        prop_assert_eq!(convergence.writes + convergence.pending + convergence.lost, naive.writes.len() as u64);
+        prop_assert!(latest_wins || (lost.is_empty() && convergence.lost == 0));
+        let took_us = |write: &&Acknowledged| write.converged.map_or(0, |at| at.since(write.at).as_us());
+        let slowest = converged.iter().map(took_us).max().unwrap_or(0);
+        let slowest_certain = converged.iter().filter(is_certain).map(took_us).max().unwrap_or(0);
+        prop_assert!((slowest_certain..=slowest).contains(&us(convergence.max)));
 
         let conflicts = naive.reads.iter().filter(|read| read.answer.len() > 1).count();
         prop_assert_eq!(measured.conflicts.reads, conflicts as u64);

@@ -64,8 +64,9 @@ pub(crate) fn assert_is_harmless(text: &str, error: &ExampleError) {
     }
     let is_setup = compile(&format!("heal\n{corrected}"))
         .is_err_and(|misplaced| misplaced.reason.contains("part of the setup"));
-    // In `with last writes wins`, the verb does not make the line an action.
-    let was_action = !words_among(&typed, ACTION_WORDS).is_empty() && !typed.starts_with("with ");
+    // In `with last writes wins`, the verb does not make the line an action. In `writes = a b`, it is the name of a key.
+    let was_setup = typed.starts_with("with ") || typed.split_whitespace().nth(1) == Some("=");
+    let was_action = !words_among(&typed, ACTION_WORDS).is_empty() && !was_setup;
     assert!(!is_setup || !was_action, "{text}\n{error}\nis setup");
 }
 

@@ -339,6 +339,8 @@ impl Claims<'_> {
                     && returned
                         .iter()
                         .all(|version| version.has_past && version.value.as_deref() != Some(parent))
+            } else if text == "Neither writer had seen the other write." {
+                returned.len() > 1
             } else if let Some([values]) =
                 parts(text, "Its writer had not seen *, so they are siblings.")
             {
