@@ -6,6 +6,8 @@ import { sentenceIn } from './ringside.mjs';
 const button = (scope, name) => scope.getByRole('button', { name, exact: true });
 
 async function reload(page) {
+  // The code that stores the run is requested at the first input, and may still be on its way.
+  await idle(page);
   await page.reload();
   await expect(page.getByRole('main')).toBeVisible();
   await runFor(page, 200);
