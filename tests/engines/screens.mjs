@@ -31,7 +31,7 @@ export async function walks(size) {
       '.line-speed', [CLOSE, MORE], [CLOSE, 'Menu'], ...(size === 'phone' ? [] : ['Shortcuts']),
       [CLOSE, 'Menu', 'Edit or open a scenario'], [CLOSE, 'Runs'],
       [CLOSE, 'Share', 'Dismiss'], 'Show a QR code', [CLOSE, 'Share', 'Dismiss', 'Export a report or a file'],
-      ...(size === 'laptop' ? [[CLOSE, 'Stage'], '.stage-view', 'Over time', MORE] : []),
+      ...(size === 'laptop' ? [[CLOSE, 'Stage'], '.stage-view', 'Over time', '[popovertarget="stage-more"]'] : []),
     ]],
     ['data centres', `${centres}?lens=ring`, ['.scene [popovertarget]']],
     ['example', '#?example=0', []],
