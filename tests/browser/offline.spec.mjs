@@ -18,7 +18,9 @@ const test = base.extend({
   },
 });
 
-test.use({ serviceWorkers: 'allow', storageState: { cookies: [], origins: [] } });
+// Playwright resets a reused context by opening each origin of the previous test. That test's service worker would answer, and
+// could stall the reset.
+test.use({ reuseContext: false, serviceWorkers: 'allow', storageState: { cookies: [], origins: [] } });
 
 /** Serves a copy of the site that can change and fail, with the cache header of GitHub Pages. */
 async function serveCopy() {
