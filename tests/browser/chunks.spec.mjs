@@ -62,8 +62,7 @@ test('without a network, the app offers no reload, and goes on when the network 
 
 test('a chunk that is slow shows its progress below the top bar', { tag: '@release' }, async ({ page }) => {
   const ringside = await Ringside.open(page);
-  let release;
-  const isReleased = new Promise((resolve) => (release = resolve));
+  const { promise: isReleased, resolve: release } = Promise.withResolvers();
   await page.route('**/split_puzzles.wasm', (route) => isReleased.then(() => route.continue()));
   await ringside.button('Learn').click();
   await expect(page.locator('progress.download')).toBeVisible();

@@ -30,8 +30,7 @@ export function installClock() {
   const startingWorkers = new Set();
   /** Adds a task to a set, and returns the function that ends the task. */
   function begin(tasks) {
-    let end;
-    const task = new Promise((resolve) => (end = resolve));
+    const { promise: task, resolve: end } = Promise.withResolvers();
     tasks.add(task);
     return () => {
       tasks.delete(task);

@@ -202,7 +202,7 @@ export class Firefox extends WebDriver {
   /** Sends a command, and waits for its result. */
   async #call(method, params) {
     const id = (this.#last += 1);
-    const { promise, resolve, reject } = deferred();
+    const { promise, resolve, reject } = Promise.withResolvers();
     this.#calls.set(id, { resolve, reject });
     const timer = setTimeout(
       () => reject(new Error(`Firefox has not answered ${method}.`)),
@@ -232,11 +232,4 @@ export class Firefox extends WebDriver {
   #abort(error) {
     for (const { reject } of this.#calls.values()) reject(error);
   }
-}
-
-/** Returns a `Promise` with the functions that resolve and reject it. */
-function deferred() {
-  const ends = {};
-  ends.promise = new Promise((resolve, reject) => Object.assign(ends, { resolve, reject }));
-  return ends;
 }

@@ -1,5 +1,7 @@
 //! Sequential consistency and causal memory, against brute force that follows their definitions.
 
+use std::assert_matches;
+
 use proptest::prelude::*;
 use ringside_checker::ordering::{Model, OrderingVerdict, check};
 use ringside_checker::register::SearchLimits;
@@ -173,6 +175,6 @@ fn a_search_that_reaches_its_limit_says_unknown() {
     }
     let limits = SearchLimits { steps: 10, ..SearchLimits::default() };
     for model in [Model::Sequential, Model::Causal] {
-        assert!(matches!(check(&history, &0, model, limits), OrderingVerdict::Unknown(_)));
+        assert_matches!(check(&history, &0, model, limits), OrderingVerdict::Unknown(_));
     }
 }

@@ -21,7 +21,7 @@ pub(crate) fn completions(arguments: &Completions) -> Result<()> {
 fn script(shell: Shell) -> String {
     let mut script = Vec::new();
     generate(shell, &mut Arguments::command(), "ringside", &mut script);
-    String::from_utf8_lossy(&script).into_owned()
+    String::from_utf8_lossy_owned(script)
 }
 
 #[cfg(test)]

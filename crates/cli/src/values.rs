@@ -9,7 +9,7 @@ use ringside_lab::scenario::MAX_DURATION;
 /// Reads a whole number within bounds.
 fn whole<T: TryFrom<u64>>(text: &str, least: u64, most: u64) -> Result<T> {
     let text = text.trim();
-    let digits = text.strip_prefix('+').unwrap_or(text);
+    let digits = text.trim_prefix('+');
     if digits.is_empty() || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
         let is_negative =
             text.strip_prefix('-').is_some_and(|magnitude| magnitude.parse::<f64>().is_ok());

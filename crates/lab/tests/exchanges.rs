@@ -1,5 +1,6 @@
 //! Frames of anti-entropy exchanges, compared with the journal and with a comparison of all keys, one by one.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;
@@ -319,7 +320,7 @@ fn a_message_lost_to_a_cut_is_reported_as_lost() {
     let frame = merkle::exchange(timeline.lab(), line.id, None).expect("it is kept");
     let first = frame.messages[0];
     assert_eq!((first.from, first.to), (line.ends[0], line.ends[1]));
-    assert!(matches!(first.fate, MessageFate::Lost(_, Loss::Cut)), "{first:?}");
+    assert_matches!(first.fate, MessageFate::Lost(_, Loss::Cut), "{first:?}");
     assert_eq!(first.match_counts, None, "no node compared it");
 }
 

@@ -1,5 +1,7 @@
 //! Hazards open only with a cause, name it, and close again.
 
+use std::assert_matches;
+
 use ringside_lab::guarantees::Invariant::{Agreement, Durable, MonotonicReads, Overlap};
 use ringside_lab::guarantees::{
     Coverage, Invariant, InvariantStatus, Violation, audit, invariants, why_key_lacks,
@@ -251,7 +253,7 @@ fn a_held_write_of_a_register_breaks_only_guarantees_that_were_withdrawn() {
         let statuses = invariants(&lab, lab.verdict("k0").as_ref());
         let status =
             statuses.iter().find(|status| status.invariant == invariant).expect("a status");
-        assert!(matches!(status.coverage, Some(Coverage::Withdrawn { .. })), "{status:?}");
+        assert_matches!(status.coverage, Some(Coverage::Withdrawn { .. }), "{status:?}");
     }
 }
 

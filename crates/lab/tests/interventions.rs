@@ -1,6 +1,8 @@
 //! Interventions in single messages and links, and plans: in links, in time travel, and compared with the same
 //! commands of a schedule.
 
+use std::assert_matches;
+
 use proptest::prelude::*;
 use ringside_lab::frame::log;
 use ringside_lab::panels::why::explain;
@@ -227,7 +229,7 @@ fn only_messages_between_nodes_are_duplicated() {
     let mut lab = quiet();
     lab.command(Command::Get { key: "colour".into(), through: None }).expect("asked");
     let flight = lab.in_flight().next().expect("the request");
-    assert!(matches!(flight.from, Endpoint::Client(_)));
+    assert_matches!(flight.from, Endpoint::Client(_));
     let refusal = lab.command(Command::Duplicate(flight.id)).expect_err("a client's").to_string();
     assert!(refusal.contains("which the network never duplicates"), "{refusal}");
 }

@@ -1,5 +1,7 @@
 //! Stepping by messages of an operation and by operations, compared with the whole journal.
 
+use std::assert_matches;
+
 use proptest::prelude::*;
 use ringside_lab::panels::why::explain;
 use ringside_lab::timeline::{Landmark, SearchBack, SearchForward, Timeline};
@@ -123,8 +125,7 @@ fn the_search_from_a_landmark_finds_the_previous_one() {
     let earlier = last_before(&timeline, Landmark::AnyEnd, timeline.first_present_entry());
     assert!(earlier.is_some_and(|earlier| earlier < number), "{earlier:?}");
     let ahead = timeline.search_forward(Landmark::AnyEnd, 100_000);
-    assert!(
-        matches!(ahead, SearchForward::Found { number: found, .. } if found > number),
+    assert_matches!(ahead, SearchForward::Found { number: found, .. } if found > number,
         "{ahead:?}"
     );
 }
@@ -151,7 +152,7 @@ fn steps_by_messages_are_the_same_in_both_directions() {
     let mut passed = vec![timeline.lab().digest()];
     for _ in 0..5 {
         let ahead = timeline.search_forward(message, 100_000);
-        assert!(matches!(ahead, SearchForward::Found { .. }), "{ahead:?}");
+        assert_matches!(ahead, SearchForward::Found { .. }, "{ahead:?}");
         passed.push(timeline.lab().digest());
     }
     // Several messages that are sent together are one step.

@@ -1,5 +1,6 @@
 //! Model checking: its answers, their runs, and the guarantees that they prove.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 
 use ringside_lab::guarantees::{Finding, Invariant, invariants_of_all_keys};
@@ -142,8 +143,9 @@ fn a_limit_leaves_the_question_open_and_large_clusters_are_refused() {
     let answer =
         Inquiry::new(&ModelSetup::with_defaults(3, 3, 1).unwrap(), Question::BackwardRead, limits)
             .finish();
-    assert!(
-        matches!(answer, ModelCheckResult::Undecided { state_count: 300..330, step_count: 3.. }),
+    assert_matches!(
+        answer,
+        ModelCheckResult::Undecided { state_count: 300..330, step_count: 3.. },
         "{answer:?}"
     );
     assert_eq!(answer.is_possible(), None);

@@ -388,7 +388,7 @@ fn damaged(text: &str) -> impl Strategy<Value = String> {
                 bytes.push(b'0');
             }
         }
-        String::from_utf8_lossy(&bytes).into_owned()
+        String::from_utf8_lossy_owned(bytes)
     })
 }
 
@@ -498,7 +498,7 @@ proptest! {
         cut.truncate(at);
         let mut changed = link.clone().into_bytes();
         changed[to] = b"ABCabc019-_#%"[usize::from(letter) % 13];
-        for bad in [cut, String::from_utf8_lossy(&changed).into_owned()] {
+        for bad in [cut, String::from_utf8_lossy_owned(changed)] {
             if bad != link {
                 prop_assert!(Lab::open_link(&bad).is_err(), "{bad} was opened");
             }

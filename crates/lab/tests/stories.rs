@@ -1,5 +1,6 @@
 //! The stories of the built-in scenarios, told and rehearsed.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -128,7 +129,7 @@ fn a_scenario_with_its_story_is_written_and_read_again() {
     assert_eq!(Scenario::parse(&text).unwrap(), scenario);
     let story: Story =
         serde_json::from_str(&serde_json::to_string(&scenario.story).unwrap()).unwrap();
-    assert!(matches!(story.steps[1].when, Trigger::Begins(_)));
+    assert_matches!(story.steps[1].when, Trigger::Begins(_));
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! Frames of operations: the request and the vote of each replica, and the hints and repairs.
 
+use std::assert_matches;
+
 use ringside_lab::frame::{
     HintStage, OperationDeadline, OperationFrame, ReplicaRequest, Vote, log,
 };
@@ -64,8 +66,8 @@ fn votes_of_stopped_replicas_are_lost_or_never_come() {
     lab.command(Command::Crash(A)).expect("possible");
     pass(&mut lab, 1_000);
     let frame = operation(&lab, request);
-    assert!(matches!(vote(&frame, B), Vote::Lost { .. }), "{frame:?}");
-    assert!(matches!(vote(&frame, C), Vote::Lost { .. }));
+    assert_matches!(vote(&frame, B), Vote::Lost { .. }, "{frame:?}");
+    assert_matches!(vote(&frame, C), Vote::Lost { .. });
 
     // A replica that stops while it handles the request never answers, although no message was lost.
     let mut lab = open(|store| store.hints.on = false);
@@ -138,11 +140,11 @@ fn a_hint_has_stages_from_request_to_handoff() {
     let frame = operation(&lab, request);
     let [hint] = frame.hints.as_slice() else { panic!("one hint: {:?}", frame.hints) };
     assert_eq!((hint.holder, hint.target), (A, C));
-    assert!(matches!(hint.stage, HintStage::Kept(_)), "{hint:?}");
+    assert_matches!(hint.stage, HintStage::Kept(_), "{hint:?}");
     lab.command(Command::Restart(C)).expect("possible");
     pass(&mut lab, 30_000);
     let frame = operation(&lab, request);
-    assert!(matches!(frame.hints[0].stage, HintStage::HandedOff(at) if at > Instant::ZERO));
+    assert_matches!(frame.hints[0].stage, HintStage::HandedOff(at) if at > Instant::ZERO);
 
     // A holder that lost its disk hands nothing off.
     lab.command(Command::Crash(C)).expect("possible");

@@ -1,5 +1,6 @@
 //! The built-in lessons: their runs show what their texts explain, and their challenges can be solved and failed.
 
+use std::assert_matches;
 use std::sync::Arc;
 
 use ringside_lab::Command;
@@ -192,11 +193,11 @@ fn a_link_is_graded_only_by_the_lesson_that_it_was_made_for() {
     let link = stale.attempt_link(&[]).expect("a run");
     assert!(!grade(&stale, &link).expect("it is graded").passed());
     let error = grade(&keys, &link).expect_err("another lesson");
-    assert!(matches!(error, GradeError::OtherLesson { .. }), "{error}");
+    assert_matches!(error, GradeError::OtherLesson { .. }, "{error}");
     // Without its mark, the scenario gives it away.
     let bare = link.split('?').next().expect("a run");
     let error = grade(&keys, bare).expect_err("a different scenario");
-    assert!(matches!(error, GradeError::OtherScenario { .. }), "{error}");
+    assert_matches!(error, GradeError::OtherScenario { .. }, "{error}");
 }
 
 /// A link that an earlier version wrote, with a solution of the lesson `quorums`.

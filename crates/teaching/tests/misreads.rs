@@ -1,5 +1,7 @@
 //! A typed text means what its author meant, or gets a warning or an error.
 
+use std::assert_matches;
+
 use proptest::prelude::*;
 use proptest::sample::select;
 use ringside_teaching::example::{
@@ -326,7 +328,7 @@ fn a_doubtful_line_keeps_its_meaning_and_the_warning_has_the_line_to_type() {
         ),
     ] {
         let found = warnings(doubtful);
-        assert!(matches!(&found[..], [only] if only.contains(advice)), "{doubtful}: {found:?}");
+        assert_matches!(&found[..], [only] if only.contains(advice), "{doubtful}: {found:?}");
         assert_eq!(warnings(corrected), [""; 0], "{corrected}");
     }
     assert_eq!(warnings("nodes 1 2 3 / N=3 / N=3 R=1 / show 55"), [""; 0]);

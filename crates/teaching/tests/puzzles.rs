@@ -1,5 +1,7 @@
 //! Puzzles: their format, the built-in levels, hints and solutions.
 
+use std::assert_matches;
+
 use ringside_lab::Lab;
 use ringside_lab::answers::{answers_of, holdings_of};
 use ringside_lab::model_checking::{Limits, Replay, RunStep, Solvability, Solver, Standing};
@@ -180,7 +182,7 @@ fn a_correction_keeps_the_wanted_answer_and_a_misspelt_value_gets_a_warning() {
     let error = TypedPuzzle::parse("puzzle T\nx = blue\nBen raeds x -> blue").unwrap_err();
     assert_eq!(error.suggestion, Suggestion::Correction("Ben reads x -> blue".to_owned()));
     let warnings = TypedPuzzle::parse("puzzle T\nx = blue\nBen reads x -> bleu").unwrap().warnings;
-    assert!(matches!(&warnings[..], [warning] if warning.line == 3), "{warnings:?}");
+    assert_matches!(&warnings[..], [warning] if warning.line == 3, "{warnings:?}");
 }
 
 /// The search from the start treats symmetric nodes as one, and a search after a move does not.

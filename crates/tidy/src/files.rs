@@ -70,7 +70,7 @@ fn collect(folder: &Path, ignored: &[PathBuf], files: &mut Vec<TextFile>) -> Res
 
 /// A path from the root, with forward slashes on every system.
 fn relative(path: &Path) -> String {
-    let inside = path.strip_prefix(ROOT).unwrap_or(path);
+    let inside = path.trim_prefix(ROOT);
     let parts: Vec<_> = inside.iter().map(|part| part.to_string_lossy()).collect();
     parts.join("/")
 }

@@ -140,7 +140,7 @@ impl LayeredCrate {
     /// Returns the module path of a file, such as `["browser", "history"]`, or `None` if the file is not a Rust file of
     /// this crate. The path of the root file is empty.
     fn module_of(&self, file: &TextFile) -> Option<Vec<String>> {
-        let path = file.path.strip_prefix(self.folder)?.strip_suffix(".rs")?;
+        let path = file.path.strip_circumfix(self.folder, ".rs")?;
         let mut module: Vec<String> = path.split('/').map(str::to_owned).collect();
         if module.last().is_some_and(|last| last == "mod") || module == [self.root] {
             module.pop();

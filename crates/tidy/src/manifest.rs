@@ -25,7 +25,7 @@ pub(super) fn check(file: &TextFile) -> Vec<Finding> {
 /// for other files.
 pub(super) fn member(file: &TextFile) -> Option<&str> {
     let folder = file.path.strip_suffix("/Cargo.toml")?;
-    let name = folder.strip_prefix("crates/").unwrap_or(folder);
+    let name = folder.trim_prefix("crates/");
     (!name.contains('/')).then_some(name)
 }
 

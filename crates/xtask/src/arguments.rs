@@ -107,6 +107,8 @@ pub(crate) struct SwarmOptions {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use clap::CommandFactory;
 
     use super::*;
@@ -120,7 +122,7 @@ mod tests {
     fn serve_takes_a_port() {
         let arguments =
             Arguments::try_parse_from(["cargo xtask", "serve", "--port", "9000"]).unwrap();
-        assert!(matches!(arguments.task, Task::Serve(options) if options.port == 9000));
+        assert_matches!(arguments.task, Task::Serve(options) if options.port == 9000);
         assert!(Arguments::try_parse_from(["cargo xtask", "serve", "--port", "0"]).is_err());
     }
 }

@@ -177,7 +177,7 @@ fn time_of(line: &str, program: &str) -> Option<TestTime> {
     } else if let Some((_, time)) = line.split_once("; finished in ") {
         (program, time.strip_suffix('s')?.parse().ok()?)
     } else {
-        let (test, time) = line.strip_prefix('✓')?.strip_suffix(')')?.rsplit_once(" (")?;
+        let (test, time) = line.strip_circumfix('✓', ')')?.rsplit_once(" (")?;
         (test.split_once("› ")?.1, seconds_of(time)?)
     };
     Some(TestTime { name: name.to_owned(), seconds })

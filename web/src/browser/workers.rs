@@ -37,7 +37,7 @@ pub(crate) type Bridge = WorkerBridge<Host>;
 /// Starts a worker.
 pub(crate) fn start(kind: WorkerKind, on_answer: impl Fn(Vec<u8>) + 'static) -> Bridge {
     let program = META.with(|meta| String::from(meta.url()));
-    let wasm = format!("{}_bg.wasm", program.strip_suffix(".js").unwrap_or(&program));
+    let wasm = format!("{}_bg.wasm", program.trim_suffix(".js"));
     let mut arguments = vec![program, wasm];
     if let Some(language) = LanguageFile::loaded() {
         arguments.extend([language.tag, language.url]);

@@ -229,7 +229,7 @@ struct FieldMap {
 impl FieldMap {
     fn new(map: BTreeMap<Datum, Datum>) -> Self {
         let namespace = map.keys().find_map(|map_key| match map_key {
-            Datum::Word(word) => word.strip_prefix(':')?.strip_suffix("process"),
+            Datum::Word(word) => word.strip_circumfix(':', "process"),
             _ => None,
         });
         let namespace = namespace.unwrap_or_default().to_owned();

@@ -53,7 +53,7 @@ fn split(line: &str) -> Vec<String> {
 
 /// Puts values in the places that are named in braces.
 fn filled(word: &str, out: &str) -> String {
-    let homework = word.strip_prefix("{homework:").and_then(|rest| rest.strip_suffix('}'));
+    let homework = word.strip_circumfix("{homework:", '}');
     match homework {
         Some(name) => {
             let mut links = corpus::links("homework.txt").into_iter();

@@ -48,7 +48,7 @@ pub(crate) fn run(arguments: &[impl AsRef<OsStr>], input: Option<&str>) -> Ended
     let reason = errors.lines().rfind(is_reason).or(errors.trim().lines().last());
     Ended {
         status: ended.status.code(),
-        output: String::from_utf8_lossy(&ended.stdout).into_owned(),
+        output: String::from_utf8_lossy_owned(ended.stdout),
         reason: reason.unwrap_or("it gives no reason").to_owned(),
     }
 }

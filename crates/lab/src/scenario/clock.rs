@@ -43,7 +43,7 @@ impl FromStr for Skew {
         let text = text.trim();
         let (sign, size) = match text.strip_prefix('-') {
             Some(size) => (-1, size),
-            None => (1, text.strip_prefix('+').unwrap_or(text)),
+            None => (1, text.trim_prefix('+')),
         };
         let us: Duration = size.parse()?;
         // A duration that does not fit is beyond all bounds anyway, and their checks refuse it.

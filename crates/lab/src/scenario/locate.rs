@@ -54,7 +54,7 @@ pub(super) fn path_at(text: &str, error_offset: usize) -> String {
     let prefix = text.get(..error_offset).unwrap_or(text);
     // When the parser reports an error in an item, it has already consumed the comma after the item. Remove that comma,
     // so that the path does not name the next item.
-    let prefix = prefix.strip_suffix(',').unwrap_or(prefix);
+    let prefix = prefix.trim_suffix(',');
     let bytes = prefix.as_bytes();
     let mut offset = 0;
     // One segment for each open object or array: `.name` for the current field, or `[index]` for the current item.
@@ -69,9 +69,8 @@ pub(super) fn path_at(text: &str, error_offset: usize) -> String {
             b'}' | b']' => _ = path.pop(),
             b',' => {
                 // In an array, move to the next index. In an object, go back to the placeholder until the next name.
-                let index = path
-                    .last()
-                    .and_then(|segment| segment.strip_prefix('[')?.strip_suffix(']')?.parse().ok());
+                let index =
+                    path.last().and_then(|segment| segment.strip_circumfix('[', ']')?.parse().ok());
                 let next_segment =
                     index.map_or_else(String::new, |index: usize| format!("[{}]", index + 1));
                 path.pop();

@@ -51,7 +51,7 @@ fn is_quoted(line: &str) -> bool {
 /// Removes the leading quote marks from a line, and the space after each mark.
 fn unquoted(mut line: &str) -> &str {
     while let Some(rest) = line.trim_start().strip_prefix('>') {
-        line = rest.strip_prefix(' ').unwrap_or(rest);
+        line = rest.trim_prefix(' ');
     }
     line
 }

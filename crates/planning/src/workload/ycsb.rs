@@ -51,7 +51,7 @@ impl<'text> Properties<'text> {
                     .at_line(line_number));
             };
             let value = value.trim_start();
-            let value = value.strip_prefix(['=', ':']).unwrap_or(value).trim();
+            let value = value.trim_prefix(['=', ':']).trim();
             properties.insert(name, (line_number, value));
         }
         Ok(Self(properties))

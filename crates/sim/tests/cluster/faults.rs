@@ -1,5 +1,7 @@
 //! Stopped and wiped nodes, and held and dropped messages.
 
+use std::assert_matches;
+
 use ringside_sim::{Cluster, ClusterError, Endpoint, Loss, Outcome};
 use ringside_store::{Duration, Instant, Key, MessageKind};
 
@@ -20,7 +22,7 @@ fn a_stopped_node_refuses_and_the_client_asks_the_next() {
     }
     let id = put(&mut cluster, "colour", "blue", Some(replicas[0].0));
     run_for(&mut cluster, 400);
-    assert!(matches!(outcome(&cluster, id), Some(Outcome::Refused)));
+    assert_matches!(outcome(&cluster, id), Some(Outcome::Refused));
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! Cut and clogged links, and channels that lose, duplicate and reorder messages.
 
+use std::assert_matches;
 use std::collections::{BTreeMap, BTreeSet};
 
 use ringside_random::Latency;
@@ -302,10 +303,10 @@ fn a_duplicated_message_arrives_twice_and_counts_once() {
     cluster.isolate(replicas[2]).expect("there are others");
     let id = put(&mut cluster, "colour", "blue", Some(replicas[0].0));
     run_for(&mut cluster, 300);
-    assert!(matches!(
+    assert_matches!(
         outcome(&cluster, id),
         Some(Outcome::Answered(Response::Unavailable { answered: 2, needed: 3, .. }))
-    ));
+    );
 }
 
 #[test]
@@ -385,8 +386,7 @@ fn legs_and_regions_can_be_changed_during_a_run() {
     assert_eq!((&cluster.channels().legs, cluster.channels().regions), (&legs, regions));
     let interventions: Vec<Intervention> =
         interventions(&cluster).into_iter().map(|(_, intervention)| intervention).collect();
-    assert!(matches!(
+    assert_matches!(
         &interventions[..],
-        [Intervention::Legs(new), Intervention::Regions(at)] if **new == legs && *at == regions
-    ));
+        [Intervention::Legs(new), Intervention::Regions(at)] if **new == legs && *at == regions);
 }

@@ -1,5 +1,7 @@
 //! Nodes that join, leave and are removed.
 
+use std::assert_matches;
+
 use ringside_sim::{Cluster, ClusterError, Config, Intervention};
 use ringside_store::{Duration, NodeId, Settings};
 
@@ -47,8 +49,7 @@ fn a_new_node_takes_the_next_number_and_its_ranges() {
     assert_eq!(cluster.join(NodeId(2)), Err(ClusterError::IsMember(NodeId(2))));
     cluster.join(f).expect("the next number");
     assert_eq!(cluster.nodes().count(), 6);
-    assert!(
-        matches!(interventions(&cluster).last(), Some((_, Intervention::Join(node))) if *node == f)
+    assert_matches!(interventions(&cluster).last(), Some((_, Intervention::Join(node))) if *node == f
     );
     until(&mut cluster, |cluster| in_ring(cluster, 5));
     assert_eq!(cluster.join(f), Err(ClusterError::IsMember(f)));
@@ -88,8 +89,9 @@ fn a_node_is_removed_by_another() {
     cluster.wipe(NodeId(0)).expect("it is known");
     cluster.remove(NodeId(0), None).expect("others are up");
     let last = interventions(&cluster).pop().map(|(_, intervention)| intervention);
-    assert!(
-        matches!(last, Some(Intervention::Remove { node: NodeId(0), by: NodeId(1) })),
+    assert_matches!(
+        last,
+        Some(Intervention::Remove { node: NodeId(0), by: NodeId(1) }),
         "{last:?}"
     );
     until(&mut cluster, |cluster| !in_ring(cluster, 0));
@@ -101,10 +103,10 @@ fn a_node_is_removed_by_another() {
     cluster.pause(NodeId(1)).expect("it runs");
     assert_eq!(cluster.remove(NodeId(3), Some(NodeId(1))), Err(ClusterError::IsPaused(NodeId(1))));
     cluster.remove(NodeId(3), None).expect("C removes it, as B is paused");
-    assert!(matches!(
+    assert_matches!(
         interventions(&cluster).pop(),
         Some((_, Intervention::Remove { node: NodeId(3), by: NodeId(2) }))
-    ));
+    );
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! Requests of clients and their outcomes.
 
+use std::assert_matches;
+
 use ringside_sim::{Cluster, ClusterError, Outcome};
 use ringside_store::{Key, NodeId, Quorum};
 
@@ -49,7 +51,7 @@ fn a_client_times_out_if_its_coordinator_crashes() {
     run_for(&mut cluster, 297);
     assert!(outcome(&cluster, id).is_none());
     run_for(&mut cluster, 2);
-    assert!(matches!(outcome(&cluster, id), Some(Outcome::Silence)));
+    assert_matches!(outcome(&cluster, id), Some(Outcome::Silence));
 }
 
 #[test]

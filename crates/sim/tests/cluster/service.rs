@@ -1,5 +1,7 @@
 //! Service times, mailboxes, and paused and slow nodes.
 
+use std::assert_matches;
+
 use ringside_random::Latency;
 use ringside_sim::{
     Cluster, ClusterError, Config, Endpoint, Entry, EntryKind, Intervention, Loss, Outcome, Service,
@@ -50,7 +52,7 @@ fn a_full_mailbox_refuses_messages() {
     // One is in service, two wait, and the fourth finds the mailbox full.
     assert_eq!(queued(&cluster).iter().map(|(_, waiting)| *waiting).collect::<Vec<_>>(), [1, 2]);
     assert_eq!((waiting(&cluster, 0), losses(&cluster, Loss::Full)), (2, 1));
-    assert!(matches!(outcome(&cluster, puts[3]), Some(Outcome::Refused)));
+    assert_matches!(outcome(&cluster, puts[3]), Some(Outcome::Refused));
     assert!(puts[..3].iter().all(|&id| outcome(&cluster, id).is_none()));
     assert!(handled_by(&cluster, NodeId(0)).is_empty(), "the first one is still in service");
 }
@@ -146,7 +148,7 @@ fn waiting_messages_are_handled_in_order_if_the_service_time_becomes_zero() {
     }
     run_for(&mut cluster, 10);
     cluster.set_service(Service { time: None, mailbox: 10 });
-    assert!(matches!(interventions(&cluster).pop(), Some((_, Intervention::Service(_)))));
+    assert_matches!(interventions(&cluster).pop(), Some((_, Intervention::Service(_))));
     run_for(&mut cluster, 22);
     let handled = handled_by(&cluster, NodeId(0));
     assert!(handled.len() >= 4);

@@ -1,5 +1,6 @@
 //! Settings, wall clocks and workloads.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -34,10 +35,9 @@ fn settings_reach_every_node_at_once_and_paused_ones_when_they_resume() {
     let off = Settings { read_repair: ReadRepair::Off, ..Settings::default() };
     cluster.set_settings(off.clone());
     assert_eq!(*cluster.settings(), off);
-    assert!(matches!(
+    assert_matches!(
         interventions(&cluster).last(),
-        Some((_, Intervention::Settings(recorded))) if **recorded == off
-    ));
+        Some((_, Intervention::Settings(recorded))) if **recorded == off);
     assert!(!repairs(&mut cluster, "two"));
     for node in (0..5).map(NodeId) {
         cluster.pause(node).expect("it runs");
@@ -77,7 +77,7 @@ fn a_wrong_clock_stays_wrong_across_a_restart() {
     let unknown = Err(ClusterError::UnknownNode(NodeId(9)));
     assert_eq!(cluster.set_clock(NodeId(9), other), unknown);
     let first = interventions(&cluster).remove(0).1;
-    assert!(matches!(first, Intervention::Clock { node: NodeId(2), skew } if skew == other));
+    assert_matches!(first, Intervention::Clock { node: NodeId(2), skew } if skew == other);
 }
 
 #[test]
@@ -140,11 +140,10 @@ fn levels_count_by_data_centre_until_the_numbers_are_set() {
     cluster.set_quorum(numbers).expect("the same N");
     assert_eq!((cluster.levels(), cluster.quorum()), (Levels::default(), numbers));
     assert_eq!(asks(&mut cluster), (5, 3));
-    assert!(matches!(
+    assert_matches!(
         interventions(&cluster)[..],
         [(_, Intervention::Levels { .. }), (_, Intervention::Levels { levels: ended, .. }), (_, Intervention::Quorum(_))]
-            if ended == Levels::default()
-    ));
+            if ended == Levels::default());
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! Swizzles: nodes isolated one by one, and healed in another order.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 
 use ringside_sim::{Cluster, ClusterError, Config, Intervention};
@@ -37,7 +38,7 @@ fn nodes_are_isolated_one_by_one_and_healed_in_another_order() {
     assert!(cluster.cuts().is_empty());
 
     let interventions = interventions(&cluster);
-    assert!(matches!(&interventions[0].1, Intervention::Swizzle { nodes, .. } if *nodes == chosen));
+    assert_matches!(&interventions[0].1, Intervention::Swizzle { nodes, .. } if *nodes == chosen);
     assert!(
         interventions[1..4]
             .iter()

@@ -162,6 +162,8 @@ fn body_and_tail(body_share: f64, scale_ms: f64, shape: f64, rate: f64) -> Delay
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     #[test]
@@ -180,7 +182,7 @@ mod tests {
     #[test]
     fn an_impossible_leg_is_named() {
         let legs = Legs { remote_ms: -1.0, ..Preset::Ymmr.legs() };
-        assert!(matches!(legs.check(), Err(("remote_ms", DelayError::NotADelay { .. }))));
+        assert_matches!(legs.check(), Err(("remote_ms", DelayError::NotADelay { .. })));
         let legs = Legs { r: Delay::Table(vec![]), ..Preset::Ymmr.legs() };
         assert_eq!(legs.check(), Err(("r", DelayError::EmptyTable)));
         for weights in [[1.0, 0.0], [1.0, f64::NAN], [f64::MAX; 2]] {

@@ -303,6 +303,8 @@ impl Wars {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
     use crate::pbs::{Delay, Preset};
 
@@ -318,7 +320,7 @@ mod tests {
         assert_eq!(error(3, 4, 1, ssd()), size('r', 4, 3));
         assert_eq!(error(3, 1, 0, ssd()), size('w', 0, 3));
         let bad = Legs { s: Delay::Constant { ms: -1.0 }, ..ssd() };
-        assert!(matches!(error(3, 1, 1, bad), WarsError::Leg { field: "s", .. }));
+        assert_matches!(error(3, 1, 1, bad), WarsError::Leg { field: "s", .. });
         let layouts = vec![crate::pbs::Layout { weight: 1.0, regions: vec![0, 1] }];
         let small = Legs { layouts, ..ssd() };
         assert_eq!(error(3, 1, 1, small), WarsError::Layout { nodes: 2, n: 3 });

@@ -1,5 +1,6 @@
 //! Properties of the merge, on the states that random updates and merges reach.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -200,8 +201,7 @@ fn a_remove_that_overtakes_its_add_waits_for_it() {
     let mut seen = VersionVector::new();
     assert_eq!(seen.increment(a), Dot { actor: a, counter: 1 });
     let removed = apply(&Siblings::new(), b, &Update::Remove(member(0), seen), 0);
-    assert!(matches!(removed.state(), Some(State::Set(set)) if set.deferred() == 1));
-    assert!(
-        matches!(merged(&added, &removed).state(), Some(State::Set(set)) if set.adds().is_empty() && set.deferred() == 0)
+    assert_matches!(removed.state(), Some(State::Set(set)) if set.deferred() == 1);
+    assert_matches!(merged(&added, &removed).state(), Some(State::Set(set)) if set.adds().is_empty() && set.deferred() == 0
     );
 }

@@ -1,5 +1,7 @@
 //! 4.6: sloppy quorums, and hints that survive a crash but not a wipe.
 
+use std::assert_matches;
+
 use ringside_store::{Detection, Duration, NodeId, Response};
 
 use crate::harness::{TestCluster, put, quorum};
@@ -85,8 +87,9 @@ fn a_strict_quorum_has_no_fallbacks() {
     cluster
         .reconfigure(|config| std::sync::Arc::make_mut(&mut config.settings).quorum.sloppy = false);
     let response = cluster.complete(coordinator, put("k", "v"));
-    assert!(
-        matches!(response, Response::Unavailable { answered: 2, needed: 3, asked: 3, .. }),
+    assert_matches!(
+        response,
+        Response::Unavailable { answered: 2, needed: 3, asked: 3, .. },
         "{response:?}"
     );
 }

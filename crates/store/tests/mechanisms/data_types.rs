@@ -1,5 +1,7 @@
 //! Counters and sets: who applies an update, and what a node must not forget.
 
+use std::assert_matches;
+
 use ringside_store::crdt::{DataType, State, Update};
 use ringside_store::{Key, NodeId, Request, Response, UnavailableReason, Value};
 
@@ -54,11 +56,9 @@ fn an_operation_of_the_wrong_type_is_refused() {
     ];
     for request in wrong {
         let response = cluster.complete(0, request);
-        assert!(
-            matches!(
-                response,
-                Response::Unavailable { cause: UnavailableReason::WrongType, asked: 0, .. }
-            ),
+        assert_matches!(
+            response,
+            Response::Unavailable { cause: UnavailableReason::WrongType, asked: 0, .. },
             "{response:?}"
         );
     }

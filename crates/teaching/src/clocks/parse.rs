@@ -76,7 +76,7 @@ fn without_version_name(text: &str) -> &str {
 /// Whether a text is several counters in brackets, with only spaces between them: `[1 0 2]`.
 fn is_spaced_list(text: &str) -> bool {
     let is_bracket = |character| BRACKETS.contains(character);
-    let inner = text.trim().strip_prefix(is_bracket).and_then(|rest| rest.strip_suffix(is_bracket));
+    let inner = text.trim().strip_circumfix(is_bracket, is_bracket);
     let counters: Vec<&str> = inner.unwrap_or_default().split_whitespace().collect();
     counters.len() > 1 && counters.iter().all(|counter| counter.parse::<u64>().is_ok())
 }

@@ -35,7 +35,7 @@ const KEYWORDS: [(&str, &str); 17] = [
 
 /// If `word` begins a statement, returns its keyword and a sample line. The word may end in a colon.
 pub(super) fn keyword_and_sample(word: &Token) -> Option<(&'static str, &'static str)> {
-    let spelling = word.text.strip_suffix(':').unwrap_or(&word.text);
+    let spelling = word.text.trim_suffix(':');
     KEYWORDS
         .into_iter()
         .find(|(keyword, _)| word.kind == TokenKind::Word && spelling.eq_ignore_ascii_case(keyword))

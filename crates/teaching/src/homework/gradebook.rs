@@ -223,7 +223,7 @@ pub fn csv_table(grades: &[Grade]) -> String {
         // Writing rows of one length into memory cannot fail.
         _ = writer.write_record(row);
     }
-    String::from_utf8_lossy(&writer.into_inner().unwrap_or_default()).into_owned()
+    String::from_utf8_lossy_owned(writer.into_inner().unwrap_or_default())
 }
 
 /// Returns the criterion that most students have missed, with their number.

@@ -111,7 +111,7 @@ impl Solution {
     /// Makes the moves in a puzzle. Returns `None` if a word is not an allowed move.
     pub fn replay(&self, puzzle: &Arc<Puzzle>) -> Option<Replay> {
         let mut position = Replay::new(puzzle);
-        for word in self.0.strip_suffix(HINT_SUFFIX).unwrap_or(&self.0).split_terminator('.') {
+        for word in self.0.trim_suffix(HINT_SUFFIX).split_terminator('.') {
             let mut allowed = position.allowed_moves().into_iter();
             let step = allowed.find(|step| move_word(&position, *step) == word)?;
             position.play(step);
@@ -121,7 +121,7 @@ impl Solution {
 
     /// Replays the solution, and returns its score. Returns `None` if it does not win the level.
     fn score(&self, level: &Level) -> Option<SolutionScore> {
-        let words = self.0.strip_suffix(HINT_SUFFIX).unwrap_or(&self.0);
+        let words = self.0.trim_suffix(HINT_SUFFIX);
         let moves = match &level.task {
             Task::Engineer(brief) => {
                 let design = brief

@@ -62,6 +62,8 @@ impl FixedSpeed {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     #[test]
@@ -89,7 +91,7 @@ mod tests {
             speed.pace()
         };
         assert_eq!(run(1.0), Pace::Full);
-        assert!(matches!(run(0.25), Pace::Behind(ratio) if (24.0..26.0).contains(&ratio)));
+        assert_matches!(run(0.25), Pace::Behind(ratio) if (24.0..26.0).contains(&ratio));
         assert_eq!(run(1.0), Pace::Full);
     }
 }

@@ -56,7 +56,7 @@ pub(crate) fn first_proposed() -> String {
 /// Merges the values of siblings. If any is a list, the result is their union. Otherwise `a+b` and `b+c` give `a+b+c`.
 pub(crate) fn merge_values(values: &[&str]) -> String {
     for (open, close) in [('[', ']'), ('{', '}')] {
-        let insides = values.iter().map(|value| value.strip_prefix(open)?.strip_suffix(close));
+        let insides = values.iter().map(|value| value.strip_circumfix(open, close));
         if let Some(insides) = insides.collect::<Option<Vec<&str>>>() {
             return format!("{open}{}{close}", union(&insides, LIST_SEPARATOR));
         }

@@ -1,5 +1,6 @@
 //! Counters and sets in the app: their buttons, and their merge in Versions.
 
+use std::assert_matches;
 use std::rc::Rc;
 
 use ringside_lab::guarantees::invariants_of_all_keys;
@@ -66,8 +67,9 @@ fn a_removed_member_stays_away_and_the_view_says_why() {
     click(&mut tab, Message::Request(Verb::Delete));
     let frame = states(&tab);
     assert_eq!(frame.inputs.len(), 2);
-    assert!(
-        matches!(frame.result.as_ref().expect("a result").cells[..], [Cell::Removed(_)]),
+    assert_matches!(
+        frame.result.as_ref().expect("a result").cells[..],
+        [Cell::Removed(_)],
         "{frame:?}"
     );
     assert_says(tab.caption(), "blue was removed and does not come back");

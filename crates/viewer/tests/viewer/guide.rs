@@ -1,5 +1,7 @@
 //! The guide: the caption that the browser draws in each mode, and the change from one mode to another.
 
+use std::assert_matches;
+
 use ringside_viewer::guide::ShownCaption;
 use ringside_viewer::modes::example::ExampleMessage;
 use ringside_viewer::modes::lesson::LessonMessage;
@@ -63,7 +65,7 @@ fn on_stage_the_question_of_a_lesson_replaces_the_step_until_it_is_answered() {
     assert_eq!(choices.len(), asked.choices.len());
     assert_eq!(choices[0], (lesson.text.get(&asked.choices[0].id).to_owned(), 0));
     tab.send(NEXT);
-    assert!(matches!(tab.model().caption, ShownCaption::Step { .. }));
+    assert_matches!(tab.model().caption, ShownCaption::Step { .. });
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! An incident from the alert to the review, and what it must not show before.
 
+use std::assert_matches;
+
 use ringside_lab::{Command, NodeId};
 use ringside_teaching::lesson::{Cause, Guess, INCIDENTS, built_in};
 use ringside_test_size::one_in;
@@ -147,7 +149,7 @@ fn the_review_is_a_postmortem_and_survives_a_reload() {
     let reloaded = screen(&mut tab).review.expect("a review");
     assert_eq!((reloaded.steps, reloaded.still_open), (review.steps, review.still_open));
     tab.send(LayoutMessage::ShowChart(StalenessChart::Slos));
-    assert!(matches!(screen(&mut tab).chart, ViewFrame::Strips(chart) if chart.time.from == 0.0));
+    assert_matches!(screen(&mut tab).chart, ViewFrame::Strips(chart) if chart.time.from == 0.0);
     tab.send(LayoutMessage::ShowChart(StalenessChart::Nodes));
     let ViewFrame::Nodes(table) = screen(&mut tab).chart else { panic!("no table") };
     let marked = table.rows.iter().flat_map(|row| &row.cells).filter(|cell| cell.is_marked);
@@ -161,14 +163,14 @@ fn on_stage_a_remote_turns_the_pages_of_the_review() {
     tab.send(LessonMessage::Incident(IncidentMessage::Review));
     assert!(screen(&mut tab).review.is_some() && tab.model().review_page().is_none());
     tab.send(LayoutMessage::ToggleStage);
-    assert!(matches!(screen(&mut tab).chart, ViewFrame::Nodes(_)));
+    assert_matches!(screen(&mut tab).chart, ViewFrame::Nodes(_));
     let pages = [true, true, true, false].map(|forward| {
         tab.send(Shortcut::RemoteKey { forward });
         tab.model().review_page()
     });
     let [_, charts, lesson] = ReviewPage::ALL.map(Some);
     assert_eq!(pages, [charts, lesson, lesson, charts]);
-    assert!(matches!(screen(&mut tab).chart, ViewFrame::Strips(_)));
+    assert_matches!(screen(&mut tab).chart, ViewFrame::Strips(_));
 }
 
 #[test]

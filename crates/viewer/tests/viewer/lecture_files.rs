@@ -1,5 +1,7 @@
 //! Lectures that users have stored, and steps whose run a later release has changed.
 
+use std::assert_matches;
+
 use ringside_teaching::lecture::{Lecture, slide_html};
 use ringside_viewer::modes::lecture::{LectureChange, LectureDialog, LectureMessage, Slide};
 use ringside_viewer::state::lecture::Stop;
@@ -88,7 +90,7 @@ fn a_changed_step_is_marked_until_she_accepts_its_run() {
     tab.enter("?lecture=my.1");
     tab.send(LectureMessage::ShowHandout);
     let dialog = tab.model().snapshot.lecture_dialog.clone();
-    assert!(matches!(dialog, Some(LectureDialog::HandoutOptions { changed_count: 1, .. })));
+    assert_matches!(dialog, Some(LectureDialog::HandoutOptions { changed_count: 1, .. }));
     let stop = Stop { part: 0, step: 1 };
     tab.send(LectureMessage::GoTo(stop));
     tab.change(LectureChange::UseThisView);

@@ -1,5 +1,7 @@
 //! A teacher's own lecture: recording, presenting and a question from the class.
 
+use std::assert_matches;
+
 use ringside_lab::{Command, Duration, NodeId};
 use ringside_teaching::course::unit_names;
 use ringside_teaching::lecture::Lecture;
@@ -227,7 +229,7 @@ fn traffic_plays_for_five_seconds_after_each_action_and_before_the_step() {
         "{}",
         tab.real_time_ms() - began_ms
     );
-    assert!(matches!(tab.model().snapshot.view_frame, ViewFrame::Strips(_)));
+    assert_matches!(tab.model().snapshot.view_frame, ViewFrame::Strips(_));
     assert_eq!(tab.picture(), recorded);
     // A second press jumps.
     tab.press(PREVIOUS);
@@ -488,8 +490,7 @@ fn a_step_whose_run_has_changed_plays_and_one_that_is_damaged_says_why() {
     tab.press(NEXT);
     assert!(!tab.is_up(A));
     tab.press(NEXT);
-    assert!(
-        matches!(&tab.lecture().slide, Some(Slide::Broken(reason)) if reason.contains("damaged"))
+    assert_matches!(&tab.lecture().slide, Some(Slide::Broken(reason)) if reason.contains("damaged")
     );
     tab.press(NEXT);
     assert_eq!(tab.values_at(A), ["yellow"]);

@@ -1,5 +1,7 @@
 //! The puzzles, played by taps on the board.
 
+use std::assert_matches;
+
 use ringside_lab::model_checking::{Question, RunStep};
 use ringside_teaching::course::Unit;
 use ringside_teaching::puzzle::{Design, LEVELS, Level, PuzzleProgress, Task};
@@ -155,7 +157,7 @@ fn all_levels_can_be_solved_one_after_the_other() {
 
     let mut other = Browser::default().open(link.split_once('#').unwrap().1);
     let frame = other.model().snapshot.puzzle.clone().unwrap();
-    assert!(matches!(&*frame, PuzzleFrame::Course(course) if course.is_from_link));
+    assert_matches!(&*frame, PuzzleFrame::Course(course) if course.is_from_link);
     assert_eq!(progress(&other), PuzzleProgress::default(), "a link changes nothing by itself");
     other.send(PuzzleMessage::KeepSolutions);
     assert_eq!(progress(&other), progress(&tab));

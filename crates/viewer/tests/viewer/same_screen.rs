@@ -1,5 +1,7 @@
 //! The law of the place: a new viewer that gets only the address and the tab's storage shows the same screen.
 
+use std::assert_matches;
+
 use ringside_lab::crdt::DataType;
 use ringside_lab::timeline::CaseKind;
 use ringside_lab::{Command, Instant};
@@ -226,7 +228,7 @@ fn leave_and_come_back(tab: &mut Tab) {
         tab.send(crash.clone());
         tab.play_for_ms(200);
         let offer = *tab.model().snapshot.offers.last().expect("the way back");
-        assert!(matches!(offer, Offer::BackTo(_)), "{offer:?}");
+        assert_matches!(offer, Offer::BackTo(_), "{offer:?}");
         assert_same_after(tab, way_back.clone());
         assert_equal(
             &before,

@@ -1,5 +1,7 @@
 //! Teach: assignments, the grading of a class, and watching a student's run.
 
+use std::assert_matches;
+
 use ringside_lab::Instant;
 use ringside_teaching::homework::Layout;
 use ringside_teaching::lesson::{Lesson, built_in};
@@ -145,7 +147,7 @@ fn a_worksheet_follows_the_latest_file_of_her_lesson() {
         add(&mut tab, &name, &file.replace("Why replicate?", title));
         tab.enter("?teach=my-replicas");
         let frame = tab.model().snapshot.teach.clone().expect("Teach is open");
-        assert!(matches!(&frame.page, TeachPage::Worksheet { html, .. } if html.contains(title)));
+        assert_matches!(&frame.page, TeachPage::Worksheet { html, .. } if html.contains(title));
     }
 }
 

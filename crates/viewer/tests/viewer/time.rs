@@ -1,5 +1,6 @@
 //! Time: speed, steps, seeks, marks and branches.
 
+use std::assert_matches;
 use std::rc::Rc;
 
 use ringside_lab::guarantees::{Finding, Invariant};
@@ -191,12 +192,12 @@ fn a_broken_guarantee_leads_to_its_evidence() {
 fn a_verdict_that_is_postponed_follows_without_a_frame() {
     let mut tab = played("healthy", 60_000);
     tab.type_key("k0");
-    assert!(matches!(tab.model().snapshot.verdict, KeyVerdict::Now(_)));
+    assert_matches!(tab.model().snapshot.verdict, KeyVerdict::Now(_));
     tab.click_read();
     tab.outcome();
-    assert!(matches!(tab.model().snapshot.verdict, KeyVerdict::UpTo(..)), "checks are spaced out");
+    assert_matches!(tab.model().snapshot.verdict, KeyVerdict::UpTo(..), "checks are spaced out");
     tab.wait_ms(1_000);
-    assert!(matches!(tab.model().snapshot.verdict, KeyVerdict::Now(_)));
+    assert_matches!(tab.model().snapshot.verdict, KeyVerdict::Now(_));
     tab.type_key("nowhere");
     assert_eq!(tab.model().snapshot.verdict, KeyVerdict::Unused("nowhere".to_owned()));
 }

@@ -1,5 +1,6 @@
 //! Messages, Ranges, Gossip, Twins and Compare.
 
+use std::assert_matches;
 use std::rc::Rc;
 
 use ringside_lab::twins::TwinSetting;
@@ -37,7 +38,7 @@ fn gossip(tab: &Tab) -> Rc<GossipFrame> {
 fn the_twin_is_at_the_moment_of_the_run_and_gets_its_commands() {
     let mut tab = Tab::quiet();
     tab.look(ViewKind::Twins);
-    assert!(matches!(twins(&tab).compare_with, Some(CompareWith::Setting(TwinSetting::R(_)))));
+    assert_matches!(twins(&tab).compare_with, Some(CompareWith::Setting(TwinSetting::R(_))));
     tab.send(TwinsMessage::Compare(CompareWith::Setting(TwinSetting::W(3))));
     tab.write_at(C, "green");
     tab.play_for_ms(100);
@@ -88,8 +89,9 @@ fn a_branch_is_compared_with_the_run_that_it_left() {
     tab.send(TimeMessage::ToOperation(first.both_answered_at, first.request));
     assert_eq!((tab.now(), tab.operation().request), (first.both_answered_at, first.request));
     tab.send(TimeMessage::SwitchBranch(0));
-    assert!(
-        matches!(twins(&tab).compare_with, Some(CompareWith::Setting(_))),
+    assert_matches!(
+        twins(&tab).compare_with,
+        Some(CompareWith::Setting(_)),
         "no run is compared with itself"
     );
     tab.send(TwinsMessage::Compare(CompareWith::Run(99)));

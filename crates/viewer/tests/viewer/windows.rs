@@ -1,5 +1,6 @@
 //! The inconsistency window, from one write to the live charts and back.
 
+use std::assert_matches;
 use std::rc::Rc;
 
 use ringside_lab::timeline::{Among, CaseKind};
@@ -115,7 +116,7 @@ fn a_sibling_does_not_close_a_window() {
     tab.send(Message::SwitchMechanism(Mechanism::AntiEntropy, true));
     tab.play_for_ms(20_000);
     let write = shown_write(&mut tab);
-    assert!(matches!(write.fate, WriteFate::Converged(_)));
+    assert_matches!(write.fate, WriteFate::Converged(_));
     assert!(
         write
             .lanes
@@ -217,7 +218,7 @@ fn each_red_dot_and_the_offer_lead_to_a_stale_read() {
     }
     assert_eq!(tab.model().layout.staleness_chart, StalenessChart::AfterWrite);
     tab.take(Offer::Show(CaseKind::StaleRead));
-    assert!(matches!(shown_write(&mut tab).fate, WriteFate::Converged(_)));
+    assert_matches!(shown_write(&mut tab).fate, WriteFate::Converged(_));
     assert_says(tab.caption(), "A stale read");
     tab.take(Offer::ShowWindows);
     assert!(

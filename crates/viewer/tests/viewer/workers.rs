@@ -1,5 +1,6 @@
 //! What the workers compute: proofs, predictions and searches.
 
+use std::assert_matches;
 use std::rc::Rc;
 
 use ringside_lab::Instant;
@@ -53,10 +54,7 @@ fn the_counterexample_of_a_challenge_says_how_to_return() {
 fn the_guarantee_is_proved_for_the_r_in_force_and_its_shortest_violation_can_be_watched() {
     let mut tab = Tab::quiet();
     tab.open_panel(SidePanel::Guarantees);
-    assert!(matches!(
-        *wait_for_proof(&mut tab, Question::StaleRead),
-        ModelCheckResult::Never { .. }
-    ));
+    assert_matches!(*wait_for_proof(&mut tab, Question::StaleRead), ModelCheckResult::Never { .. });
     tab.set_quorum(3, 1, 2);
     assert_eq!(
         proof(&tab.model(), Question::StaleRead),
@@ -210,7 +208,7 @@ fn the_questions_of_a_stopped_worker_get_an_answer_and_can_be_asked_again() {
     tab.look(ViewKind::Staleness);
     tab.send(LayoutMessage::ShowChart(StalenessChart::AfterWrite));
     tab.send(Message::WorkerStopped(WorkerKind::Predictor));
-    assert!(matches!(tab.model().snapshot.predictions.curve, Some(Err(_))));
+    assert_matches!(tab.model().snapshot.predictions.curve, Some(Err(_)));
     assert!(!tab.run_worker(WorkerKind::Predictor));
     tab.send(BrowserMessage::RetryChunks);
     tab.run_worker_until(WorkerKind::Predictor, |model| {

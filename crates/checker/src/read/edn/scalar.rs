@@ -160,7 +160,7 @@ pub(super) fn in_namespace(namespace: &str, word: &str) -> Option<String> {
 
 /// Parses a number, or returns `None` if the word is not a number.
 fn parse_number(word: &str) -> Option<Datum> {
-    let unsigned = word.strip_prefix(['+', '-']).unwrap_or(word);
+    let unsigned = word.trim_prefix(['+', '-']);
     if !unsigned.starts_with(|character: char| character.is_ascii_digit()) {
         return None;
     }
@@ -169,7 +169,7 @@ fn parse_number(word: &str) -> Option<Datum> {
         let ratio = (format!("{sign}{numerator}").parse().ok()?, denominator.parse().ok()?);
         return reduce_ratio(ratio.0, ratio.1);
     }
-    let integer = unsigned.strip_suffix('N').unwrap_or(unsigned);
+    let integer = unsigned.trim_suffix('N');
     // A decimal integer. With a leading zero it would be octal, which `split_radix` handles.
     if integer.chars().all(|character| character.is_ascii_digit())
         && (integer == "0" || !integer.starts_with('0'))

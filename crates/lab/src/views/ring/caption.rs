@@ -62,7 +62,7 @@ pub(super) fn about_key(lab: &Lab, key: &str, sentence: String) -> String {
 /// Takes the label of [`Caption::about_key`] off a sentence.
 pub fn without_key<'text>(key: &str, sentence: &'text str) -> &'text str {
     let label = text!("Key “{key}”: {sentence}", key = short_key(key), sentence = "");
-    sentence.strip_prefix(&label).unwrap_or(sentence)
+    sentence.trim_prefix(&label)
 }
 
 /// The kinds of events that captions may describe.

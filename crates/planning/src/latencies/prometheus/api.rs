@@ -76,7 +76,7 @@ pub(in crate::latencies) fn read(
                 .extend(time.map(|time| (share, time)));
             continue;
         }
-        let metric = metric.strip_suffix("_bucket").unwrap_or(&metric).to_owned();
+        let metric = metric.trim_suffix("_bucket").to_owned();
         let histogram = histograms.entry((metric, labels)).or_default();
         uses_only_last_step |= !is_rate;
         let used_samples = if is_rate { &all_samples } else { last_sample };

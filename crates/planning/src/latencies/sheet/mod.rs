@@ -335,7 +335,7 @@ pub(super) fn detect_decimal_mark(
 /// Trims spaces and surrounding quotes from a cell. The CSV reader keeps the quotes if a space precedes them.
 fn trim_cell(cell: &str) -> &str {
     let cell = cell.trim();
-    let inside_quotes = cell.strip_prefix('"').and_then(|rest| rest.strip_suffix('"'));
+    let inside_quotes = cell.strip_circumfix('"', '"');
     inside_quotes.unwrap_or(cell).trim()
 }
 

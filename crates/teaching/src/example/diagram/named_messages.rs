@@ -21,7 +21,7 @@ fn after_verb<'name>(name: &'name str, verbs: &[&str]) -> Option<&'name str> {
 /// Returns the `m` of `send(m)` in lower case. A number tells several receivers apart, as in `recv2(m)`.
 fn message_name(event_name: &str, verbs: &[&str]) -> Option<String> {
     let brackets = after_verb(event_name, verbs)?.trim_start_matches(char::is_numeric);
-    Some(brackets.strip_prefix('(')?.strip_suffix(')')?.to_lowercase())
+    Some(brackets.strip_circumfix('(', ')')?.to_lowercase())
 }
 
 /// Whether an event's name is only a verb, such as `send`.

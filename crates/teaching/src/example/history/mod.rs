@@ -250,7 +250,7 @@ fn strip_keyword<'line>(line: &'line str, keyword: &str) -> Option<&'line str> {
     let (_, after) = line
         .split_at_checked(keyword.len())
         .filter(|(beginning, _)| beginning.eq_ignore_ascii_case(keyword))?;
-    let rest = after.trim_start().strip_prefix([':', ',']).unwrap_or(after).trim();
+    let rest = after.trim_start().trim_prefix([':', ',']).trim();
     let is_bar = keyword != "title" && rest.starts_with("|-");
     let is_process = after.contains(':') && (parse_start(skip_gap(rest)).is_some() || is_bar);
     let is_whole_word = after.starts_with(|next: char| next.is_whitespace() || ":,".contains(next));

@@ -152,6 +152,8 @@ impl FindJob {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use ringside_lab::BuiltIn;
 
     use super::*;
@@ -192,10 +194,9 @@ mod tests {
     #[test]
     fn an_impossible_search_is_answered_with_the_reason() {
         let (last, _) = answers(job("at 2s", 1));
-        assert!(
-            matches!(last, FindAnswer::Impossible(reason) if reason.contains("name an event instead"))
+        assert_matches!(last, FindAnswer::Impossible(reason) if reason.contains("name an event instead")
         );
         let damaged = FindJob { link: "abc".to_owned(), ..job("stale-read", 1) };
-        assert!(matches!(answers(damaged).0, FindAnswer::Impossible(_)));
+        assert_matches!(answers(damaged).0, FindAnswer::Impossible(_));
     }
 }

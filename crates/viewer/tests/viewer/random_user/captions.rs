@@ -67,7 +67,7 @@ pub(super) fn without_key_name(caption: &Caption, frame: &Frame, is_of_key: bool
             && *line != frame.read_guarantee.describe_simply();
         let is_named = caption.headline.contains(&name) || line.contains(&name);
         assert!(is_named || !(is_of_key || is_about_key), "{caption:?} does not name {name}");
-        line.strip_prefix(&format!("Key {name}: ")).unwrap_or(line)
+        line.trim_prefix(&format!("Key {name}: "))
     });
     Caption::new(headline, detail)
 }

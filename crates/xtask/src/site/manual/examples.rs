@@ -15,8 +15,7 @@ pub(super) const TABLE_MARK: &str = "<!-- examples -->";
 /// passes a text to `ringside run`.
 pub(super) fn block(info: &str, code: &str, links: &Links<'_>) -> String {
     let mut words = info.split(' ');
-    let piped =
-        code.strip_prefix("ringside run - <<'END'\n").and_then(|rest| rest.strip_suffix("END\n"));
+    let piped = code.strip_circumfix("ringside run - <<'END'\n", "END\n");
     let Some(text) = piped.or((words.next() == Some("ringside")).then_some(code)) else {
         return format!("<pre tabindex=\"0\"><code>{}</code></pre>\n", escaped(code));
     };
