@@ -1,10 +1,13 @@
 //! Reads hand-written JSON: it accepts comments and trailing commas, and explains common mistakes.
 
-use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use jsonc_parser::common::Ranged as _;
-use jsonc_parser::{CollectOptions, ParseOptions, ast, parse_to_ast};
+use jsonc_parser::common::{Range, Ranged as _};
+use jsonc_parser::errors::{ParseError, ParseErrorKind};
+use jsonc_parser::tokens::Token;
+use jsonc_parser::{
+    CollectOptions, ParseOptions, ParseStringErrorKind, Scanner, ScannerOptions, ast, parse_to_ast,
+};
 use ringside_language::text;
 use serde_json::Value;
 
@@ -14,48 +17,100 @@ use crate::format::shortened;
 /// The quotation marks that slides and word processors put in place of straight ones.
 const CURLY_QUOTES: [char; 6] = ['“', '”', '„', '‘', '’', '«'];
 
+/// JSON with comments and trailing commas, and without the other extensions of JSON5.
+const SYNTAX: ParseOptions = ParseOptions {
+    allow_comments: true,
+    allow_trailing_commas: true,
+    allow_loose_object_property_names: false,
+    allow_missing_commas: false,
+    allow_single_quoted_strings: false,
+    allow_hexadecimal_numbers: false,
+    allow_unary_plus_numbers: false,
+    allow_bare_decimal_point_numbers: false,
+    allow_non_finite_numbers: false,
+    allow_extended_string_escapes: false,
+};
+
 /// Parses JSON, which may have comments, trailing commas and no-break spaces.
 ///
 /// # Errors
 ///
 /// Returns the line and column at which the text stops being valid JSON.
 pub fn read_json(text: &str) -> Result<Value, ScenarioError> {
-    let text = blank_out_extensions(text);
-    if text.trim().is_empty() {
-        return Err(ScenarioError::new("", text!("it is empty")));
+    match syntax_tree(&with_visible_spaces(text)) {
+        Ok(Some(root)) => to_value(&root, text),
+        Ok(None) => Err(ScenarioError::new("", text!("it is empty"))),
+        Err(error) => Err(error_at(text, error.range().start, explain(&error, text))),
     }
-    serde_json::from_str(&text).map_err(|error| {
-        let line = text.lines().nth(error.line().saturating_sub(1)).unwrap_or_default();
-        let from_error = line.get(error.column().saturating_sub(1)..).unwrap_or_default();
-        let reason = error.to_string();
-        let reason = reason.split(" at line ").next().unwrap_or_default();
-        // If a curly quote was meant to close a string, the parser reports the error only in the next field or line.
-        let previous_line =
-            text.lines().nth(error.line().saturating_sub(2)).filter(|_| error.column() == 0);
-        let is_cut_off = error.is_eof() && !text.trim_end().ends_with('}');
-        let reason = if from_error.starts_with(CURLY_QUOTES)
-            || (!is_cut_off && is_closed_by_curly_quote(previous_line.unwrap_or(line)))
-        {
-            text!("not JSON: replace the curly quotation marks with straight ones (\")").to_owned()
-        } else if from_error.starts_with('\'') {
+}
+
+/// Converts a syntax tree. Strings are read from the original `text`, so that they keep their zero-width spaces.
+fn to_value(tree: &ast::Value<'_>, text: &str) -> Result<Value, ScenarioError> {
+    let scalar = |range: Range| {
+        serde_json::from_str::<Value>(&text[range.start..range.end]).map_err(|_| {
+            error_at(text, range.start, text!("not JSON: this value is out of range").to_owned())
+        })
+    };
+    match tree {
+        ast::Value::Array(array) => {
+            array.elements.iter().map(|item| to_value(item, text)).collect()
+        }
+        ast::Value::Object(object) => {
+            let fields = object.properties.iter().map(|field| {
+                let name = scalar(field.name.range())?.as_str().unwrap_or_default().to_owned();
+                Ok((name, to_value(&field.value, text)?))
+            });
+            fields.collect()
+        }
+        _ => scalar(tree.range()),
+    }
+}
+
+fn error_at(text: &str, offset: usize, reason: String) -> ScenarioError {
+    let column = text[..offset].chars().rev().take_while(|letter| *letter != '\n').count() + 1;
+    let location = ErrorLocation::Position { line: line_at(text, offset), column };
+    ScenarioError { location, reason }
+}
+
+/// Words a syntax error, and names its cause if that is a common mistake.
+fn explain(error: &ParseError, text: &str) -> String {
+    let Range { start, end } = error.range();
+    let from_error = &text[start..];
+    let line = text.lines().nth(line_at(text, start) - 1).unwrap_or_default();
+    let reason = error.kind().to_string().to_lowercase();
+    let is_unclosed = matches!(
+        error.kind(),
+        ParseErrorKind::UnterminatedArray
+            | ParseErrorKind::UnterminatedObject
+            | ParseErrorKind::String(ParseStringErrorKind::UnterminatedStringLiteral)
+    );
+    let is_at_end = is_unclosed || (start > 0 && text[end..].trim().is_empty());
+    let is_cut_off = is_at_end && !text.trim_end().ends_with(['}', ']']);
+    // If a curly quote was meant to close a string, the parser reports the error only in the next field.
+    if from_error.starts_with(CURLY_QUOTES) || (!is_cut_off && is_closed_by_curly_quote(line)) {
+        return text!("not JSON: replace the curly quotation marks with straight ones (\")")
+            .to_owned();
+    }
+    match error.kind() {
+        ParseErrorKind::SingleQuotedStringsNotAllowed => {
             text!("not JSON: strings and field names need double quotes, not single quotes")
                 .to_owned()
-        } else if from_error.starts_with('#') {
+        }
+        _ if from_error.starts_with('#') => {
             text!("not JSON: a comment begins with //, not with #").to_owned()
-        } else if from_error.starts_with("/*") {
+        }
+        ParseErrorKind::UnterminatedCommentBlock => {
             text!("not JSON: this comment is never closed").to_owned()
-        } else if reason == "key must be a string" {
+        }
+        ParseErrorKind::ExpectedStringObjectProperty => {
             text!("not JSON: a field name needs double quotes").to_owned()
-        } else if reason == "trailing characters" {
+        }
+        ParseErrorKind::MultipleRootJsonValues => {
             text!("not JSON: there is more text after the end of the first value").to_owned()
-        } else if error.is_eof() {
-            text!("not JSON: the text ends too early ({reason})")
-        } else {
-            text!("not JSON: {reason}")
-        };
-        let location = ErrorLocation::Position { line: error.line(), column: error.column() };
-        ScenarioError { location, reason }
-    })
+        }
+        _ if is_unclosed || is_cut_off => text!("not JSON: the text ends too early ({reason})"),
+        _ => text!("not JSON: {reason}"),
+    }
 }
 
 /// Whether a line has a curly quote and an unmatched straight quote.
@@ -65,74 +120,23 @@ fn is_closed_by_curly_quote(line: &str) -> bool {
 
 /// Whether a text starts with `{`, ignoring comments and white space.
 pub fn is_json_object(text: &str) -> bool {
-    blank_out_extensions(text).trim_start().starts_with('{')
+    let text = with_visible_spaces(text);
+    let mut scanner = Scanner::new(&text, &ScannerOptions::default());
+    let mut tokens = std::iter::from_fn(|| scanner.scan().ok().flatten());
+    tokens.find(|token| !matches!(token, Token::CommentLine(_) | Token::CommentBlock(_)))
+        == Some(Token::OpenBrace)
 }
 
-/// Replaces comments, trailing commas and special spaces with ordinary spaces. Everything else keeps its line and column.
-pub(super) fn blank_out_extensions(text: &str) -> Cow<'_, str> {
-    let bytes = text.as_bytes();
-    let mut ranges_to_blank = Vec::new();
-    // Track a comma that may turn out to be trailing, and the last byte that was not white space or a comment.
-    let mut pending_comma = None;
-    let mut previous = b'[';
-    let mut offset = 0;
-    while let Some(&byte) = bytes.get(offset) {
-        let remaining = &bytes[offset..];
-        let skipped_length = match remaining {
-            // Web pages indent with the no-break space, U+00A0, or with a space from U+2000 to U+200B, or U+202F.
-            // Pasted text can also hold the zero-width U+FEFF.
-            [0xc2, 0xa0, ..] => Some(2),
-            [0xe2, 0x80, 0x80..=0x8b | 0xaf, ..] | [0xef, 0xbb, 0xbf, ..] => Some(3),
-            [b'/', b'/', ..] => {
-                Some(remaining.iter().position(|byte| *byte == b'\n').unwrap_or(remaining.len()))
-            }
-            [b'/', b'*', inside @ ..] => match inside.windows(2).position(|pair| pair == b"*/") {
-                Some(end) => Some(end + 4),
-                None => break,
-            },
-            _ => None,
-        };
-        if let Some(length) = skipped_length {
-            ranges_to_blank.push(offset..offset + length);
-            offset += length;
-            continue;
-        }
-        if !byte.is_ascii_whitespace() {
-            if let (Some(comma), b']' | b'}') = (pending_comma, byte) {
-                ranges_to_blank.push(comma..comma + 1);
-            }
-            pending_comma = (byte == b',' && !b"[{,".contains(&previous)).then_some(offset);
-            previous = byte;
-        }
-        offset += if byte == b'"' { string_length(remaining) } else { 1 };
-    }
-    if ranges_to_blank.is_empty() {
-        return Cow::Borrowed(text);
-    }
-    let mut blanked = bytes.to_vec();
-    for index in ranges_to_blank.into_iter().flatten().filter(|index| bytes[*index] != b'\n') {
-        blanked[index] = b' ';
-    }
-    Cow::Owned(String::from_utf8_lossy(&blanked).into_owned())
-}
-
-/// Returns the number of bytes of the string at the beginning of a text, with its quotation marks.
-pub(super) fn string_length(text: &[u8]) -> usize {
-    let mut offset = 1;
-    while let Some(&byte) = text.get(offset) {
-        offset += if byte == b'\\' { 2 } else { 1 };
-        if byte == b'"' {
-            break;
-        }
-    }
-    offset.min(text.len())
+/// Replaces the zero-width spaces of web pages, which the parser does not skip, with spaces of as many bytes.
+pub(super) fn with_visible_spaces(text: &str) -> String {
+    text.replace('\u{200b}', "\u{2003}")
 }
 
 /// Returns warnings for the first few fields that occur twice in one object. The parser uses only the last occurrence.
 pub fn duplicate_field_warnings(text: &str) -> Vec<String> {
     const MAX_WARNINGS: usize = 5;
-    let text = blank_out_extensions(text);
-    let root = syntax_tree(&text);
+    let text = with_visible_spaces(text);
+    let root = syntax_tree(&text).ok().flatten();
     let mut duplicates = Vec::new();
     let mut values: Vec<&ast::Value<'_>> = root.iter().collect();
     while let Some(value) = values.pop() {
@@ -154,9 +158,9 @@ pub fn duplicate_field_warnings(text: &str) -> Vec<String> {
     duplicates.iter().take(MAX_WARNINGS).map(warning).collect()
 }
 
-/// Parses JSON into a tree that has the position of each value. Returns `None` if the text is not JSON.
-pub(super) fn syntax_tree(text: &str) -> Option<ast::Value<'_>> {
-    parse_to_ast(text, &CollectOptions::default(), &ParseOptions::default()).ok()?.value
+/// Parses JSON into a tree that has the position of each value. Returns `None` if the text has no value.
+pub(super) fn syntax_tree(text: &str) -> Result<Option<ast::Value<'_>>, ParseError> {
+    Ok(parse_to_ast(text, &CollectOptions::default(), &SYNTAX)?.value)
 }
 
 /// Returns the line of a byte offset, counted from 1.
@@ -200,10 +204,22 @@ mod tests {
             ("{a: 1}", "a field name needs double"),
             ("{\n# why\n}", "line 2, column 1: not JSON: a comment begins with //"),
             ("{\"a\": /* why", "never closed"),
-            ("[,]", "expected value"),
+            ("[,]", "unexpected comma"),
+            ("{\"a\": 1 \"b\": 2}", "expected comma"),
+            ("{\"a\": 1e999}", "line 1, column 7: not JSON: this value is out of range"),
+            ("{} {}", "line 1, column 4: not JSON: there is more text"),
         ] {
             let error = read_json(text).expect_err(text).to_string();
             assert!(error.contains(expected), "{text}: {error}");
+        }
+    }
+
+    #[test]
+    fn a_text_that_is_cut_off_anywhere_ends_too_early() {
+        let text = "{\"a\": [1.5, -2, true, \"“b”\\n\"],\n\"c\": {\"d\": null}}";
+        for (end, _) in text.char_indices().skip(1) {
+            let error = read_json(&text[..end]).expect_err("cut off").to_string();
+            assert!(error.contains("ends too early"), "{}: {error}", &text[..end]);
         }
     }
 
@@ -216,8 +232,8 @@ mod tests {
 
     proptest! {
         #[test]
-        fn every_byte_keeps_its_position(text in "[\\[\\]{}\":,\\\\ /*\né\u{a0}\u{202f}1]{0,40}") {
-            prop_assert_eq!(blank_out_extensions(&text).len(), text.len());
+        fn almost_json_is_read_without_a_panic(text in "[\\[\\]{}\":,\\\\ /*\né\u{a0}\u{200b}1]{0,40}") {
+            prop_assert_eq!(with_visible_spaces(&text).len(), text.len());
             let _ = (read_json(&text), duplicate_field_warnings(&text));
         }
     }

@@ -4,7 +4,7 @@ use jsonc_parser::ast::Value;
 use jsonc_parser::common::Ranged as _;
 use ringside_language::text;
 
-use super::json::{blank_out_extensions, line_at, string_length, syntax_tree};
+use super::json::{line_at, syntax_tree, with_visible_spaces};
 use crate::scenario::{ErrorLocation, ScenarioError};
 
 /// One step of a path into a JSON value: a field of an object, or an item of an array.
@@ -49,53 +49,27 @@ impl PathStep<'_> {
 
 /// Converts the byte offset of a parser error into a path, such as `events[2].do.crash`. The path names the field or
 /// item that ends or begins at `error_offset`. If the offset is at the end of an object or an array, the path names
-/// that object or array. The JSON in `text` must contain no white space.
+/// that object or array.
 pub(super) fn path_at(text: &str, error_offset: usize) -> String {
-    let prefix = text.get(..error_offset).unwrap_or(text);
-    // When the parser reports an error in an item, it has already consumed the comma after the item. Remove that comma,
-    // so that the path does not name the next item.
-    let prefix = prefix.trim_suffix(',');
-    let bytes = prefix.as_bytes();
-    let mut offset = 0;
-    // One segment for each open object or array: `.name` for the current field, or `[index]` for the current item.
-    let mut path: Vec<String> = Vec::new();
-    while let Some(&byte) = bytes.get(offset) {
-        let may_be_field_name = matches!(bytes[..offset].last(), Some(b'{' | b','));
-        let length = if byte == b'"' { string_length(&bytes[offset..]) } else { 1 };
-        match byte {
-            b'[' => path.push("[0]".to_owned()),
-            // The name of the first field replaces this placeholder.
-            b'{' => path.push(String::new()),
-            b'}' | b']' => _ = path.pop(),
-            b',' => {
-                // In an array, move to the next index. In an object, go back to the placeholder until the next name.
-                let index =
-                    path.last().and_then(|segment| segment.strip_circumfix('[', ']')?.parse().ok());
-                let next_segment =
-                    index.map_or_else(String::new, |index: usize| format!("[{}]", index + 1));
-                path.pop();
-                path.push(next_segment);
+    let root = syntax_tree(text).ok().flatten();
+    let mut path = Vec::new();
+    let mut value = root.as_ref();
+    while let Some(outer) = value.filter(|value| error_offset < value.end()) {
+        value = match outer {
+            Value::Object(object) => {
+                let field = object.properties.iter().rfind(|field| field.start() < error_offset);
+                path.extend(field.map(|field| format!(".{}", field.name.as_str())));
+                field.map(|field| &field.value)
             }
-            b'"' => {
-                if let Some(last) =
-                    path.last_mut().filter(|last| may_be_field_name && !last.starts_with('['))
-                {
-                    *last = format!(
-                        ".{}",
-                        prefix.get(offset + 1..offset + length - 1).unwrap_or_default()
-                    );
-                }
+            Value::Array(array) => {
+                let index = array.elements.iter().rposition(|item| item.start() < error_offset);
+                path.extend(index.map(|index| format!("[{index}]")));
+                index.map(|index| &array.elements[index])
             }
-            _ => {}
-        }
-        offset += length;
+            _ => None,
+        };
     }
-    if prefix.ends_with(['[', '{']) {
-        // The error is about the object or array that begins here, not about its contents. Drop the segment that was
-        // pushed for the opening bracket.
-        path.pop();
-    }
-    path.concat().trim_start_matches('.').to_owned()
+    path.concat().trim_prefix('.').to_owned()
 }
 
 impl ScenarioError {
@@ -108,8 +82,8 @@ impl ScenarioError {
             ErrorLocation::Field(path) => path,
             ErrorLocation::Position { line, .. } => return Some(*line),
         };
-        let text = blank_out_extensions(text);
-        let root = syntax_tree(&text)?;
+        let text = with_visible_spaces(text);
+        let root = syntax_tree(&text).ok()??;
         let mut value = &root;
         let mut innermost_start = None;
         for step in parse_path(path) {
@@ -168,7 +142,7 @@ mod tests {
             let mut all = Vec::new();
             paths("", &whole, &mut all);
             assert!(all.len() > 40);
-            let root = syntax_tree(&text).expect("JSON");
+            let root = syntax_tree(&text).expect("JSON").expect("a value");
             for (path, name, value) in all {
                 let node = parse_path(&path)
                     .iter()
