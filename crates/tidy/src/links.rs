@@ -1,5 +1,7 @@
 //! Broken links in Markdown files: a missing file, or a missing heading.
 
+use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
+
 use super::Finding;
 use crate::files::TextFile;
 use crate::markdown::{anchor_of, resolve};
@@ -10,8 +12,8 @@ pub(super) fn check(files: &[TextFile], exists: impl Fn(&str) -> bool) -> Vec<Fi
     // Test data may include other projects' documents.
     let is_ours = |path: &str| !path.starts_with("crates/") && !path.contains("node_modules");
     for file in files.iter().filter(|file| is_markdown(file) && is_ours(&file.path)) {
-        for (number, line) in prose(&file.text) {
-            for target in targets(line) {
+        for (event, range) in parse(&file.text).into_offset_iter() {
+            for target in targets(&event).into_iter().filter(|target| !target.contains("://")) {
                 let (path, anchor) = target.split_once('#').unwrap_or((target, ""));
                 let path = resolve(&file.path, path);
                 let page = files.iter().find(|page| page.path == path);
@@ -23,7 +25,8 @@ pub(super) fn check(files: &[TextFile], exists: impl Fn(&str) -> bool) -> Vec<Fi
                 } else {
                     continue;
                 };
-                findings.push(Finding::new(file, number, message));
+                let line = file.text[..range.start].matches('\n').count() + 1;
+                findings.push(Finding::new(file, line, message));
             }
         }
     }
@@ -34,26 +37,32 @@ fn is_markdown(file: &TextFile) -> bool {
     file.path.rsplit('.').next() == Some("md")
 }
 
-/// Iterates over the lines outside of code blocks, with their numbers.
-pub(super) fn prose(text: &str) -> impl Iterator<Item = (usize, &str)> {
-    let mut is_code = false;
-    (1..).zip(text.lines()).filter(move |(_, line)| {
-        is_code ^= line.starts_with("```");
-        !is_code
-    })
+fn parse(text: &str) -> Parser<'_> {
+    Parser::new_ext(text, Options::ENABLE_TABLES)
 }
 
-/// Iterates over the relative targets of the links and images in a line.
-fn targets(line: &str) -> impl Iterator<Item = &str> {
-    let links = line.split("](").skip(1).filter_map(|rest| rest.split_once(')'));
-    let images = line.split("<img src=\"").skip(1).filter_map(|rest| rest.split_once('"'));
-    links.chain(images).map(|(target, _)| target).filter(|target| !target.contains("://"))
+/// Lists the targets of a link, of an image, or of the images in HTML.
+fn targets<'event>(event: &'event Event<'_>) -> Vec<&'event str> {
+    match event {
+        Event::Start(Tag::Link { dest_url, .. } | Tag::Image { dest_url, .. }) => vec![dest_url],
+        Event::Html(html) | Event::InlineHtml(html) => {
+            html.split("<img src=\"").skip(1).filter_map(|rest| rest.split('"').next()).collect()
+        }
+        _ => Vec::new(),
+    }
 }
 
 /// Whether a page has a heading to which GitHub gives this anchor.
 fn has_heading(page: &TextFile, anchor: &str) -> bool {
-    let mut headings = prose(&page.text).filter(|(_, line)| line.starts_with('#'));
-    headings.any(|(_, heading)| anchor_of(heading.trim_start_matches('#')) == anchor)
+    let mut heading = String::new();
+    parse(&page.text).any(|event| {
+        match &event {
+            Event::Start(Tag::Heading { .. }) => heading.clear(),
+            Event::Text(text) | Event::Code(text) => heading.push_str(text),
+            _ => {}
+        }
+        matches!(event, Event::End(TagEnd::Heading(_))) && anchor_of(&heading) == anchor
+    })
 }
 
 #[cfg(test)]
@@ -64,9 +73,10 @@ mod tests {
     #[test]
     fn missing_files_and_headings_are_found() {
         let links = "[a](../README.md#n-r-and-w) [b](https://example.org)\n[c](gone.md)\n\
-                     [d](../README.md#gone)\n```\n[e](in-code.md)\n```\n<img src=\"gone.svg\">";
-        let files = [file("README.md", "## N, R and W"), file("docs/page.md", links)];
+                     [d](../README.md#gone)\n```\n[e](in-code.md)\n```\n<img src=\"gone.svg\">\n\n\
+                     `[f](in-code.md)` [g][defined]\n\n[defined]: gone.md";
+        let files = [file("README.md", "## N, `R` and W"), file("docs/page.md", links)];
         let findings = check(&files, |path| files.iter().any(|file| file.path == path));
-        assert_eq!(findings.iter().map(|finding| finding.line).collect::<Vec<_>>(), [2, 3, 7]);
+        assert_eq!(findings.iter().map(|finding| finding.line).collect::<Vec<_>>(), [2, 3, 7, 9]);
     }
 }
