@@ -159,7 +159,7 @@ pub struct SessionWitness<K> {
 /// The verdicts on the four guarantees.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SessionReport<K> {
-    /// One verdict per guarantee, in the order of [`Guarantee::ALL`]. The field keeps its old name for compatibility.
+    /// One verdict per guarantee, in the order of [`Guarantee::ALL`].
     pub verdicts: [(Guarantee, GuaranteeVerdict<K>); 4],
 }
 

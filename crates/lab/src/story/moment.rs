@@ -36,11 +36,9 @@ pub enum Trigger {
     MissedOwnWrite(OperationFilter),
     /// A read returns siblings.
     Conflict(OperationFilter),
-    /// A lost write: a write is acknowledged and later dropped. Files spell this trigger `lost_update` (or
-    /// `lost_write`). For a lost update in the usual sense, use [`Trigger::Overwritten`].
-    #[serde(alias = "lost_write")]
-    #[serde(rename = "lost_update")]
-    #[strum(serialize = "lost_update")]
+    /// A lost write: a write is acknowledged and later dropped. Stored files may spell this trigger `lost_update`. For a
+    /// lost update in the usual sense, use [`Trigger::Overwritten`].
+    #[serde(alias = "lost_update")]
     LostWrite(OperationFilter),
     /// A lost update: two clients read the same version and write it back modified, and one write overwrites the other.
     Overwritten(OperationFilter),

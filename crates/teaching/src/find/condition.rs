@@ -35,8 +35,7 @@ pub enum ConditionError {
 /// Lists the names of the conditions, as a user types them.
 pub fn condition_names() -> Vec<String> {
     let names = Trigger::VARIANTS.iter().filter(|name| **name != "at");
-    // Files call a lost write `lost_update`. Users see `lost-write`, because a lost update is a different anomaly.
-    names.map(|name| name.replace("lost_update", "lost_write").replace('_', "-")).collect()
+    names.map(|name| name.replace('_', "-")).collect()
 }
 
 /// Parses a condition. `texts` holds a name and its filters, in one string or several, or JSON in the story format.
@@ -135,8 +134,7 @@ fn parse_name_and_filters(arguments: &[&str]) -> Result<Trigger, ConditionError>
 fn canonical_name(name: &str) -> Result<&'static str, ConditionError> {
     let normalized = name.trim().replace('-', "_").to_lowercase();
     let normalized = match normalized.as_str() {
-        // Files call a lost write `lost_update`, but a user who types that means a lost update.
-        "lost_write" => "lost_update",
+        // In a stored file, `lost_update` means a lost write. A user who types it means a lost update.
         "lost_update" => "overwritten",
         // The JSON of `ringside quorum` has these names for the same anomalies.
         "own_write_missed" => "missed_write",
@@ -156,8 +154,7 @@ mod tests {
         for name in condition_names() {
             let text = if name == "changed" { "changed crash".to_owned() } else { name.clone() };
             let condition = parse(&[&text]).unwrap_or_else(|error| panic!("{name}: {error}"));
-            let stored_name = name.replace("lost-write", "lost-update").replace('-', "_");
-            assert_eq!(condition.name(), stored_name);
+            assert_eq!(condition.name(), name.replace('-', "_"));
             assert_eq!(parse(&[to_json(&condition)]), Ok(condition));
         }
     }
@@ -166,6 +163,7 @@ mod tests {
     fn a_typed_lost_update_is_an_overwrite_and_a_stored_one_a_lost_write() {
         assert_eq!(parse(&["lost-update"]), parse(&["overwritten"]));
         assert_eq!(parse(&[r#"{"lost_update": {}}"#]), parse(&["lost-write"]));
+        assert!(to_json(&parse(&["lost-write"]).expect("a condition")).contains("lost_write"));
     }
 
     #[test]
