@@ -375,7 +375,8 @@ impl Lab {
 
     /// Replaces this run's user commands with those of `other`, so that this run replays them as it advances. Both runs
     /// must have had the same commands up to this run's current time.
-    pub(crate) fn with_commands_of(mut self, other: &Self) -> Self {
+    #[must_use]
+    pub fn with_commands_of(mut self, other: &Self) -> Self {
         self.run.set_commands(other.run.all_commands().to_vec());
         // If `other` records how strongly one node suspects another (phi), record the same pair in this run.
         self.watch_phi(other.watched_phi());

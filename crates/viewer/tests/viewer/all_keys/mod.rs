@@ -23,7 +23,7 @@ use ringside_viewer::{Chunk, Message, SelectionMessage, ViewFrame};
 
 use crate::harness::{A, B, Browser, C, D, Tab, assert_says};
 use crate::pictures::{assert_readable, scene_texts};
-use crate::random_user::check_all_keys;
+use crate::random_user::{Replay, check_all_keys};
 
 /// Opens the first screen, and switches the traffic on.
 pub(crate) fn under_traffic(seed: u64, r: u16, w: u16) -> Tab {
@@ -46,7 +46,7 @@ pub(crate) fn all_keys(tab: &Tab) -> Rc<AllKeysFrame> {
 pub(crate) fn watch(tab: &mut Tab, virtual_ms: u64) {
     tab.play_for_ms(virtual_ms);
     tab.wait_ms(100);
-    check_all_keys(tab);
+    check_all_keys(tab, &mut Replay::default());
     assert_readable(tab, &tab.caption());
 }
 
@@ -125,7 +125,7 @@ fn without_traffic_the_cards_give_way_to_an_offer() {
     let mut tab = Tab::first_visit();
     tab.send(Command::Crash(A));
     tab.show_all_keys();
-    check_all_keys(&tab);
+    check_all_keys(&tab, &mut Replay::default());
     assert!(all_keys(&tab).cards.is_empty());
     tab.take(Offer::StartTraffic);
     assert_eq!(all_keys(&tab).cards.len(), 1);

@@ -49,6 +49,7 @@ pub(super) struct Laws {
     reopened: Option<(String, (Instant, String))>,
     /// The last notice, and the position of the run when it was last shown or renewed.
     notice: (String, (Instant, u64)),
+    replay: super::Replay,
 }
 
 impl Laws {
@@ -70,7 +71,7 @@ impl Laws {
         self.no_notice_outlives_its_cause(action, tab);
         every_scene_can_be_read(tab);
         crate::motion::assert_motion_is_lawful(tab);
-        super::check_all_keys(tab);
+        super::check_all_keys(tab, &mut self.replay);
         super::check_chart(tab);
         super::check_one_write(tab);
         super::faults::every_fault_in_the_caption_holds(tab);

@@ -31,7 +31,7 @@ use ringside_viewer::{LayoutMessage, Message, Shortcut, TimeMessage};
 use crate::harness::Browser;
 use crate::same_screen;
 use actions::{Action, action, other_store};
-pub(crate) use all_keys::check_all_keys;
+pub(crate) use all_keys::{Replay, check_all_keys};
 pub(crate) use charts::{check_chart, compared_figures};
 use laws::Laws;
 pub(crate) use linked_views::check_linked_views;

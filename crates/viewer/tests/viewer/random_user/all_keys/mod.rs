@@ -3,6 +3,7 @@
 
 mod band;
 mod captions;
+mod replay;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,88 +11,19 @@ use ringside_lab::settings::Order;
 use ringside_lab::views::ring::all_keys::{BINS, Census};
 use ringside_lab::views::staleness::Outcomes;
 use ringside_lab::{
-    Anomaly, ClientId, Command, Dot, Endpoint, EntryKind, Event, Instant, Key, Lab, MessageKind,
-    NodeId, Operation, Outcome, RequestId, Response,
+    ClientId, Command, Dot, Instant, Key, Lab, NodeId, Operation, Outcome, RequestId, Response,
 };
 use ringside_viewer::ViewFrame;
 use ringside_viewer::drawing::scene::{Paint, Scene, Shape};
 use ringside_viewer::views::ring::all_keys::{AllKeysFrame, Clients};
 
 use crate::harness::Tab;
+pub(crate) use replay::Replay;
+use replay::Request;
 
 const SECOND_US: u64 = 1_000_000;
 
-/// A request as the journal tells it.
-#[derive(Debug)]
-struct Request {
-    key: String,
-    operation: Operation,
-    /// Whether it has begun after the last change.
-    is_of_phase: bool,
-    coordinator: Option<NodeId>,
-    end: Option<(Instant, Outcome)>,
-    is_stale: bool,
-}
-
-impl Request {
-    fn has_failed(&self) -> bool {
-        self.end.as_ref().is_some_and(|(_, outcome)| !outcome.is_ok())
-    }
-}
-
-/// Replays the run up to its present moment, and returns all its requests.
-fn requests(lab: &Lab) -> BTreeMap<RequestId, Request> {
-    let mut requests: BTreeMap<RequestId, Request> = BTreeMap::new();
-    let phase_from = lab.phases().last().expect("a run has a phase").from;
-    let mut has_phase_begun = phase_from == Instant::ZERO;
-    let mut replay = lab.at_start();
-    replay.advance_with(lab.now(), u64::MAX, &mut |entry| {
-        let mut asked = |request: &RequestId, node: NodeId| {
-            if let Some(open) = requests.get_mut(request).filter(|open| open.end.is_none()) {
-                open.coordinator = Some(node);
-            }
-        };
-        match &entry.kind {
-            _ if entry.number >= lab.entries_written() => {}
-            EntryKind::Node {
-                node,
-                event: Event::Coordinating { request, .. } | Event::Overloaded { request, .. },
-            } => {
-                asked(request, *node);
-            }
-            EntryKind::Intervention(_) => has_phase_begun |= entry.at == phase_from,
-            EntryKind::Queued { message, .. } | EntryKind::Lost { message, .. } => {
-                if let (MessageKind::Request, Endpoint::Node(node)) = (message.kind, message.to) {
-                    asked(&message.request, node);
-                }
-            }
-            EntryKind::Invoked { request, operation, key, .. } => {
-                let key = key.name().to_owned();
-                let new = Request {
-                    key,
-                    operation: *operation,
-                    is_of_phase: has_phase_begun,
-                    coordinator: None,
-                    end: None,
-                    is_stale: false,
-                };
-                requests.insert(*request, new);
-            }
-            EntryKind::Returned { request, outcome } => {
-                requests.get_mut(request).expect("it has begun").end =
-                    Some((entry.at, outcome.clone()));
-            }
-            _ => {}
-        }
-    });
-    // A run that was rewound to a checkpoint has forgotten all but its latest anomalies.
-    for (id, request) in &mut requests {
-        request.is_stale = replay.anomalies(*id).iter().any(|found| Anomaly::age(found).is_some());
-    }
-    requests
-}
-
-pub(crate) fn check_all_keys(tab: &Tab) {
+pub(crate) fn check_all_keys(tab: &Tab, replay: &mut Replay) {
     let model = tab.model();
     let lab = tab.viewer.lab();
     let ViewFrame::AllKeys(keys) = &model.snapshot.view_frame else { return };
@@ -99,19 +31,19 @@ pub(crate) fn check_all_keys(tab: &Tab) {
         return;
     }
     assert!(model.guide.allows_all_keys(), "the picture could give an answer away");
-    let requests = requests(lab);
+    let requests = replay.requests(lab);
     assert_eq!(keys.stale_count, lab.backlog(), "the count and the chart");
     // A large store is counted over several frames.
     let is_counted = !model.playing || requests.len() < 2_000;
     if let Some(census) =
         keys.census.as_deref().filter(|_| is_counted && has_only_plain_versions(lab))
     {
-        a_tick_stands_where_a_disk_lacks_a_write(lab, keys, &tab.scene(), &requests);
-        a_diamond_stands_where_the_disks_have_siblings(lab, census, &requests);
+        a_tick_stands_where_a_disk_lacks_a_write(lab, keys, &tab.scene(), requests);
+        a_diamond_stands_where_the_disks_have_siblings(lab, census, requests);
     }
-    the_cards_count_the_last_seconds(lab, keys, &requests, model.snapshot.frame.now);
+    the_cards_count_the_last_seconds(lab, keys, requests, model.snapshot.frame.now);
     band::check(lab, keys);
-    captions::check(lab, &model.snapshot, keys, &requests);
+    captions::check(lab, &model.snapshot, keys, requests);
 }
 
 /// Whether a version has always been replaced only by one that descends from it, and none was lost or dropped.
