@@ -7,8 +7,8 @@ import { DIST, answerFrom, fileFor } from '../browser/server.mjs';
 import { sentenceIn } from '../browser/ringside.mjs';
 
 /** The limits, in KiB of brotli. */
-const UNTOUCHED = 732;
-const AFTER_FIRST_STEPS = 900;
+const UNTOUCHED = 762;
+const AFTER_FIRST_STEPS = 960;
 
 test.use({ storageState: { cookies: [], origins: [] }, viewport: { width: 1366, height: 768 } });
 

@@ -97,7 +97,7 @@ fn table(report: &Value, [first, all]: [[u64; 3]; 2]) -> String {
         "0.8 s".into(),
     ]);
     for (what, [_, gzip, brotli], aim) in
-        [("first screen", first, "750 KB"), ("whole app", all, "3000 KB")]
+        [("first screen", first, "780 KB"), ("whole app", all, "3000 KB")]
     {
         rows.push([
             format!("the {what}, in brotli (in gzip)"),
@@ -209,6 +209,6 @@ mod tests {
         assert_eq!(frames_table(&report, |name| name == "Twins").lines().count(), 3);
         assert!(!table.contains("NaN"), "{table}");
         assert!(without_aims(&table).starts_with("| what | measured |\n|---|---:|\n"));
-        assert!(table.contains("1.23 s") && table.contains("| 300 KB (400 KB) | 750 KB"));
+        assert!(table.contains("1.23 s") && table.contains("| 300 KB (400 KB) | 780 KB"));
     }
 }

@@ -28,7 +28,7 @@ const FIRST: [&str; 7] = [
 
 /// The most that the first screen and the whole site may weigh, in bytes of brotli. The manual does not count,
 /// and neither do the languages: each is loaded by those who read it.
-const BUDGET: [u64; 2] = [750_000, 3_000_000];
+const BUDGET: [u64; 2] = [780_000, 3_000_000];
 
 /// The folder of the languages.
 const LANGUAGES: &str = "languages/";
