@@ -200,13 +200,13 @@ async function axeFaults(page) {
 }
 
 // All questions are asked on one way through the screens, which takes longer than the questions.
-for (const [words, viewport, questions] of [
-  ['a laptop', { width: 1366, height: 768 }, [tooSmall, cutOff, disordered, axeFaults]],
-  ['a phone', { width: 390, height: 844 }, [tooSmall, cutOff, axeFaults]],
+for (const [words, viewport, questions, tag] of [
+  ['a laptop', { width: 1366, height: 768 }, [tooSmall, cutOff, disordered, axeFaults], '@release'],
+  ['a phone', { width: 390, height: 844 }, [tooSmall, cutOff, axeFaults], '@long'],
   // Here axe would check the same elements and colours again.
-  ['a laptop at 200%', { width: 683, height: 384 }, [tooSmall, cutOff]],
+  ['a laptop at 200%', { width: 683, height: 384 }, [tooSmall, cutOff], '@long'],
 ]) {
-  test(`every screen is accessible on ${words}`, { tag: '@long' }, async ({ page }) => {
+  test(`every screen is accessible on ${words}`, { tag }, async ({ page }) => {
     test.setTimeout(240_000);
     await page.setViewportSize(viewport);
     const ringside = await lively(page);

@@ -4,7 +4,7 @@
 use proptest::prelude::*;
 use ringside_lab::{Command, Interest, Lab};
 use ringside_store::{Duration, Instant, NodeId};
-use ringside_test_size::size;
+use ringside_test_size::{large_size, size};
 use ringside_tests::swarm::plan::Plan;
 use ringside_tests::swarm::split::Removals;
 use ringside_tests::swarm::{self, quiescence};
@@ -41,7 +41,7 @@ fn count_work(lab: &mut Lab) -> [u64; 2] {
 
 #[test]
 fn under_steady_traffic_the_queue_and_the_events_of_a_second_stay_level() {
-    for seed in 0..size(12, 100) {
+    for seed in 0..large_size(12, 20, 100) {
         let mut lab = Lab::open(Plan::draw(seed).scenario).unwrap().for_interest(Interest::Journal);
         if seed % 2 == 1 {
             lab.command(Command::Crash(NodeId(0))).unwrap();
@@ -77,7 +77,7 @@ fn plans_with_a_split() -> impl Iterator<Item = Plan> {
 
 #[test]
 fn each_side_of_a_split_converges_and_the_run_is_counted() {
-    for (index, plan) in plans_with_a_split().take(size(2, 60)).enumerate() {
+    for (index, plan) in plans_with_a_split().take(large_size(2, 15, 60)).enumerate() {
         let report = swarm::run_plan(plan);
         assert_eq!(report.failure, None, "plan {index}");
         assert_eq!(report.case_counts.split_runs, 2, "plan {index}");

@@ -8,7 +8,7 @@ use ringside_lab::views::ring::all_keys::{Reach, ReachInputs};
 use ringside_lab::{BuiltIn, Command, DirectedLink, Lab};
 use ringside_sim::EntryKind;
 use ringside_store::{Duration, Event, NodeId, RequestId};
-use ringside_test_size::size;
+use ringside_test_size::large_size;
 
 const STEP: Duration = Duration::from_ms(10);
 
@@ -101,7 +101,7 @@ fn a_partition_has_outages_that_requests_meet() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(size(10, 300)))]
+    #![proptest_config(ProptestConfig::with_cases(large_size(10, 60, 300)))]
 
     #[test]
     fn no_request_that_an_outage_names_succeeds(

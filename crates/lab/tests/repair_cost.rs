@@ -39,7 +39,7 @@ fn repair(seed: u64, store: &Value, events: &[(f64, Value)]) -> (u64, f64) {
 }
 
 fn assert_trade_off(mechanism: &str, events: &[(f64, Value)]) {
-    for seed in 1..=ringside_test_size::size(1, 3) {
+    for seed in 1..=ringside_test_size::large_size(1, 1, 3) {
         let results = [40, 100, 100_000].map(|rate| {
             repair(seed, &json!({ "gossip": { "on": true }, mechanism: { "on": true, "keys_per_second": rate } }), events)
         });

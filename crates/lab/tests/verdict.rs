@@ -14,7 +14,7 @@ use ringside_lab::{BuiltIn, Command, Lab, Person, Scenario};
 use ringside_sim::{ClientId, CoordinatorChoice, Entry, EntryKind};
 use ringside_store::settings::{Ask, Order, ReadRepair};
 use ringside_store::{Duration, Instant, NodeId, Operation, RequestId};
-use ringside_test_size::size;
+use ringside_test_size::large_size;
 
 use crate::naive_sessions::{
     AnsweredOperation, answered_operations, by_stamp, causally, guarantees_hold,
@@ -196,7 +196,7 @@ fn commands() -> impl Strategy<Value = Vec<(u64, Command)>> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(size(12, 96)))]
+    #![proptest_config(ProptestConfig::with_cases(large_size(12, 32, 96)))]
 
     #[test]
     fn verdicts_agree_with_the_transcript_and_with_the_naive_record(

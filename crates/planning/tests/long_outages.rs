@@ -343,7 +343,7 @@ fn the_advice_holds_for_minutes_whichever_part_fails() {
     let mut refuted = Vec::new();
     let mut recommended_count = 0;
     let mut unmeasured_count = 0;
-    let cluster_count = large_size(4, 6, 42);
+    let cluster_count = large_size(4, 4, 42);
     for number in 0..cluster_count {
         let (scenario, faults) = varied_cluster(number);
         let (table, answer) = measure(scenario.clone(), faults);

@@ -7,7 +7,7 @@ use ringside_lab::{Lab, NodeId};
 use ringside_teaching::example::{
     EventDiagram, Script, Suggestion, TextbookHistory, looks_like_example, normalized, statement_of,
 };
-use ringside_test_size::size;
+use ringside_test_size::large_size;
 
 use crate::examples::{answers_in, blocks, compile};
 use crate::suggestions::assert_is_harmless;
@@ -109,7 +109,7 @@ fn assert_is_run_or_refused(text: &str) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(size(100, 2_000)))]
+    #![proptest_config(ProptestConfig::with_cases(large_size(100, 400, 2_000)))]
 
     #[test]
     fn any_characters_are_run_or_refused(text in "(?s).{0,60}") {

@@ -404,7 +404,7 @@ fn silent_answer(text: &str) -> Option<String> {
 fn a_remark_a_quote_a_label_or_a_range_never_changes_an_answer_silently() {
     let samples = STARTERS.iter().map(|starter| starter.text).chain(blocks("ringside"));
     let mut misread = Vec::new();
-    for sample in samples.step_by(ringside_test_size::large_size(12, 3, 1)) {
+    for sample in samples.step_by(ringside_test_size::large_size(12, 7, 1)) {
         let answer = silent_answer(sample).expect(sample);
         for (at, _) in sample.match_indices([' ', '\n']) {
             for extra in ["(local)", "[see above]", "\"local\"", "Note:", "P-T", "n1..n5"] {

@@ -4,7 +4,7 @@
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use ringside_teaching::example::{ExampleError, Script, Suggestion, statement_of};
-use ringside_test_size::size;
+use ringside_test_size::large_size;
 
 use crate::examples::compile;
 
@@ -126,7 +126,7 @@ fn a_clock_of_an_unknown_name_explains_both_meanings() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(size(100, 2_000)))]
+    #![proptest_config(ProptestConfig::with_cases(large_size(100, 500, 2_000)))]
 
     #[test]
     fn the_suggestion_for_an_action_with_stray_words_is_harmless(

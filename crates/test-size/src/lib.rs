@@ -1,4 +1,5 @@
-//! The sizes of tests. A slow test is small by default, and has its full size with `cargo xtask test --ci`.
+//! The sizes of tests. A slow test is small by default, larger with `cargo xtask test --ci`, and has its full size with
+//! `cargo xtask swarm`.
 
 /// The environment variable that gives tests their full sizes. The value `ci` leaves out the largest.
 pub const THOROUGH_VARIABLE: &str = "RINGSIDE_THOROUGH";

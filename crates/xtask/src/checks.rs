@@ -95,7 +95,7 @@ const CHECKS: [Check; 27] = [
 const DEFAULT_CHECKS: [&str; 3] = ["quick-tests", "served-app", "quick-browser"];
 
 /// The last lines of a plain `cargo xtask test`.
-const WHAT_ALL_ADDS: &str = "This was the quick suite. `cargo xtask test --all` adds all other native tests, at their full sizes,\n\
+const WHAT_ALL_ADDS: &str = "This was the quick suite. `cargo xtask test --all` adds all other native tests, at larger sizes,\n\
     all browser tests, the lints, the swarm, the release site, Firefox and WebKit.";
 
 /// The checks that `--all` leaves out, because `tests`, `site` and `browser` do the same and more.
@@ -103,11 +103,15 @@ const REPEATED_CHECKS: [&str; 5] =
     ["quick-tests", "served-app", "quick-browser", "served-browser", "smoke"];
 
 /// The checks that rarely break. `--ci` leaves them out.
-const RARE_CHECKS: [&str; 5] = ["wasm", "trunk", "single-file", "firefox", "webkit"];
+const RARE_CHECKS: [&str; 8] =
+    ["benches", "docs", "wasm", "wide-font", "trunk", "single-file", "firefox", "webkit"];
 
-/// The checks from which `--changed` chooses, besides the rare ones.
-const CHANGED_CHECKS: [&str; 8] =
-    ["tidy", "format", "clippy", "clippy-wasm", "tests", "served-browser", "benches", "docs"];
+/// The checks from which `--changed` chooses.
+#[rustfmt::skip]
+const CHANGED_CHECKS: [&str; 13] = [
+    "tidy", "format", "clippy", "clippy-wasm", "tests", "served-browser", "benches", "docs",
+    "wasm", "trunk", "single-file", "firefox", "webkit",
+];
 
 /// Runs the selected checks, and returns whether all of them passed.
 ///
@@ -119,9 +123,12 @@ pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
             let suffix = match check.name {
                 name if is_in_suite(name, Suite::Quick) => "",
                 name if is_in_suite(name, Suite::Ci) => " (with --ci or --all)",
-                name if is_in_suite(name, Suite::All) => " (with --changed or --all)",
-                name if CHANGED_CHECKS.contains(&name) => " (with --changed)",
-                _ => " (with --only)",
+                name => match (CHANGED_CHECKS.contains(&name), is_in_suite(name, Suite::All)) {
+                    (true, true) => " (with --changed or --all)",
+                    (true, false) => " (with --changed)",
+                    (false, true) => " (with --all)",
+                    (false, false) => " (with --only)",
+                },
             };
             println!("{:20} {}{suffix}", check.name, check.description);
         }
@@ -135,7 +142,7 @@ pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
     context.suite.set(suite);
     let mut names = options.only.clone();
     if names.is_empty() && suite == Suite::Quick && options.changed.is_some() {
-        names.extend(CHANGED_CHECKS.into_iter().chain(RARE_CHECKS).map(str::to_owned));
+        names.extend(CHANGED_CHECKS.map(str::to_owned));
     }
     let mut checks = select_checks(&names, suite)?;
     if let Some(base) = &options.changed {
@@ -425,7 +432,9 @@ fn check_served_browser(context: &Context) -> Result<()> {
 
 fn check_browser(context: &Context) -> Result<()> {
     browser::playwright(context, "chromium", |playwright| {
-        playwright.args(only_browser_test(context))
+        let without_long_tests =
+            (context.suite.get() == Suite::Ci).then_some("--grep-invert=@long");
+        playwright.args(only_browser_test(context)).args(without_long_tests)
     })
 }
 
@@ -501,7 +510,17 @@ mod tests {
         );
         assert_eq!(
             left_out(Suite::Ci)[4..],
-            ["wasm", "smoke", "trunk", "single-file", "firefox", "webkit"]
+            [
+                "benches",
+                "docs",
+                "wasm",
+                "wide-font",
+                "smoke",
+                "trunk",
+                "single-file",
+                "firefox",
+                "webkit"
+            ]
         );
     }
 

@@ -10,8 +10,8 @@ use crate::checks;
 use crate::context::Context;
 use crate::invocation::Invocation;
 
-/// The number of seeds that `cargo xtask test --ci` and `--all` run.
-const SEEDS_IN_TEST: &str = "2000";
+/// The number of seeds that `cargo xtask test --ci` and `--all` run. With fewer, the swarm would not require its rare cases.
+const SEEDS_IN_TEST: &str = "1000";
 
 /// The advice if a seed fails.
 const SWARM_ADVICE: &str =

@@ -218,7 +218,7 @@ fn assert_nobody_is_lost(class: &[Work], (pattern, is_platform): (&str, bool)) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(ringside_test_size::large_size(1, 6, 30)))]
+    #![proptest_config(ProptestConfig::with_cases(ringside_test_size::large_size(1, 2, 30)))]
 
     #[test]
     fn each_student_has_her_own_right_row_or_a_doubtful_one(class in prop::collection::vec(work(": "), 2..=NAMES.len())) {

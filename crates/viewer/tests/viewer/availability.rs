@@ -166,7 +166,7 @@ impl Case {
 fn check_cluster(node_count: u16) {
     let sizes = (1..=node_count).flat_map(|n| (1..=n).map(move |w| (n, w)));
     let settings = sizes.flat_map(|sizes| (0..16).map(move |combination| (sizes, combination)));
-    for ((n, w), combination) in settings.step_by(large_size(13, 5, 1)) {
+    for ((n, w), combination) in settings.step_by(large_size(13, 13, 1)) {
         let mut tab = Tab::first_visit();
         tab.send(RunMessage::SetNodeCount(node_count));
         tab.set_quorum(n, n + 1 - w, w);

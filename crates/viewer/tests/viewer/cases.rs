@@ -3,7 +3,7 @@
 use ringside_lab::settings::Order;
 use ringside_lab::timeline::{Among, CaseKind};
 use ringside_lab::{Command, NodeId, Operation};
-use ringside_test_size::size;
+use ringside_test_size::large_size;
 use ringside_viewer::LayoutMessage;
 use ringside_viewer::Mechanism::SloppyQuorum;
 use ringside_viewer::drawing::scene::Size;
@@ -281,7 +281,7 @@ fn shares_of_siblings(tab: &mut Tab) -> [f64; 2] {
 #[test]
 #[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn with_shared_keys_r_decides_how_many_conflicts_a_partition_makes() {
-    for seed in 1..=size(1, 3) {
+    for seed in 1..=large_size(1, 1, 3) {
         for (r, w, shares, reason) in [
             (1, 1, 0.12..0.26, "both sides write a key without seeing the other’s version."),
             (1, 2, 0.12..0.26, "a write that fails still leaves its version."),

@@ -229,7 +229,7 @@ fn has_hot_replicas(bars: &[Bar]) -> bool {
 fn every_control_proves_its_point() {
     let mut failed = Vec::new();
     for (name, steps) in CLAIMS {
-        for seed in 1..=3 {
+        for seed in 1..=ringside_test_size::large_size(1, 1, 3) {
             println!("{name}, seed {seed}");
             if std::panic::catch_unwind(|| try_claim(steps, seed)).is_err() {
                 failed.push((name, seed));

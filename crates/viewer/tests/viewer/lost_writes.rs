@@ -7,7 +7,7 @@ use ringside_lab::panels::why::explain;
 use ringside_lab::views::versions::lineage;
 use ringside_lab::{Anomaly, Instant, Lab};
 use ringside_teaching::example::Script;
-use ringside_test_size::size;
+use ringside_test_size::large_size;
 use ringside_viewer::modes::example::ExampleMessage;
 
 use crate::harness::{Tab, assert_says};
@@ -90,7 +90,7 @@ fn check_views(recorder: &Recorder, lab: &Lab, text: &str) -> Vec<String> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(size(200, 2_000)))]
+    #![proptest_config(ProptestConfig::with_cases(large_size(200, 500, 2_000)))]
 
     #[test]
     fn every_view_calls_a_write_lost_only_where_the_oracle_does(

@@ -352,7 +352,7 @@ fn assert_hashes_are_those_of_the_disks(tab: &Tab) {
 #[test]
 fn every_drawn_hash_is_that_of_the_moment_across_joins_wipes_and_rewinds() {
     let mut exchange_count = 0;
-    for seed in 0..ringside_test_size::size(4, 40) {
+    for seed in 0..ringside_test_size::large_size(4, 10, 40) {
         let mut random = TestRng::from_seed(RngAlgorithm::ChaCha, &[seed; 32]);
         let mut tab = in_free_play();
         for step in 0..30 {

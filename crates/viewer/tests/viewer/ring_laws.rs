@@ -484,11 +484,15 @@ impl Dice {
 
 #[test]
 #[ignore = "a long run: `cargo xtask test --all` includes it"]
-fn the_ring_is_right_in_300_random_clusters() {
+fn the_ring_is_right_in_random_clusters() {
     choose_language();
     let mut dice = Dice(TestRunner::deterministic());
     let mut seen: BTreeMap<&str, u32> = BTreeMap::new();
+    let has_seen_all = |seen: &BTreeMap<&str, u32>| seen.values().all(|count| *count >= 3);
     for case in 0..300 {
+        if case >= ringside_test_size::large_size(75, 75, 300) && has_seen_all(&seen) {
+            break;
+        }
         let mut tab = Tab::quiet();
         let scenario = dice.scenario();
         tab.send(RunMessage::OpenScenario(scenario.clone().into()));
@@ -516,7 +520,7 @@ fn the_ring_is_right_in_300_random_clusters() {
             tab.send(dice.action(&model));
         }
     }
-    assert!(seen.values().all(|count| *count >= 3), "{seen:?}");
+    assert!(has_seen_all(&seen), "{seen:?}");
 }
 
 /// A process has only one language, so the other tests of this file run again in a process of their own.

@@ -175,7 +175,7 @@ fn no_control_forgets_the_value_of_another() {
     let mut lost = Vec::new();
     let pairs =
         pairs.filter(|[first, second]| !first.overlaps(*second) && !second.overlaps(*first));
-    for [first, second] in pairs.step_by(large_size(97, 7, 1)) {
+    for [first, second] in pairs.step_by(large_size(97, 23, 1)) {
         let mut tab = open();
         first.prepare(&mut tab);
         second.prepare(&mut tab);

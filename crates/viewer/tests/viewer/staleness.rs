@@ -184,7 +184,7 @@ fn no_line_is_cut_off_and_no_axis_has_only_one_label() {
 
 /// Starts traffic in free play for each of several seeds, without read repair.
 fn seeded(r: u16, w: u16) -> impl Iterator<Item = Tab> {
-    (1..=ringside_test_size::size(2, 8)).map(move |seed| {
+    (1..=ringside_test_size::large_size(2, 3, 8)).map(move |seed| {
         let mut tab = Tab::first_visit();
         tab.drop_file("run.json", &Scenario { seed, ..opening::scenario() }.to_json());
         tab.look(ViewKind::Staleness);

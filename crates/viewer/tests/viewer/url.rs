@@ -70,7 +70,7 @@ fn a_playing_run_keeps_its_address_and_stores_a_copy_every_few_seconds() {
     let mut tab = Tab::first_visit();
     tab.send(Message::SwitchTraffic(true));
     let mut fragments = Vec::new();
-    for _ in 0..ringside_test_size::size(20, 600) {
+    for _ in 0..ringside_test_size::large_size(20, 120, 600) {
         tab.wait_ms(1_000);
         fragments.push(tab.fragment());
     }

@@ -9,7 +9,7 @@ use ringside_lab::settings::Order;
 use ringside_lab::views::ring::all_keys::{Access, Census};
 use ringside_lab::views::staleness::{Outcomes, are_conflicts_from_failed_writes};
 use ringside_lab::{Command, DirectedLink, Duration, Level, NodeId};
-use ringside_test_size::{one_in, size};
+use ringside_test_size::{large_size, one_in, size};
 use ringside_viewer::Mechanism::SloppyQuorum;
 use ringside_viewer::drawing::scene::{Paint, Shape};
 use ringside_viewer::panels::settings::{Control, SettingsMessage};
@@ -51,7 +51,7 @@ pub(crate) fn watch(tab: &mut Tab, virtual_ms: u64) {
 }
 
 fn seeds() -> impl Iterator<Item = u64> {
-    1..=size(1, 3)
+    1..=large_size(1, 1, 3)
 }
 
 /// Returns all words in the picture.

@@ -114,7 +114,7 @@ fn assert_steps_show_what_was_recorded(takes: &[Vec<Action>]) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(large_size(8, 100, 500)))]
+    #![proptest_config(ProptestConfig::with_cases(large_size(8, 25, 500)))]
 
     #[test]
     fn every_step_shows_what_was_recorded(takes in prop::collection::vec(prop::collection::vec(recorded_action(), 0..5), 2..6)) {

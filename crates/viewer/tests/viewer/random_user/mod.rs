@@ -111,7 +111,7 @@ fn actions() -> impl Strategy<Value = Vec<Action>> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(large_size(12, 300, 1_000)))]
+    #![proptest_config(ProptestConfig::with_cases(large_size(12, 50, 1_000)))]
 
     #[test]
     fn on_a_first_visit(is_fixed_speed: bool, reduced_motion: bool, has_traffic: bool, mut actions in actions()) {
@@ -129,6 +129,18 @@ proptest! {
     ) {
         visit(&format!("?scenario={name}"), is_fixed_speed, false, &actions);
     }
+
+    #[test]
+    fn in_every_view(name in prop::sample::select(&actions::SCENARIOS[..]), mut actions in actions()) {
+        // The charts need some seconds of requests, which a slow playback would not reach.
+        actions.extend([Action::Send(Message::TakeOffer(Offer::Measure)), Action::Settle]);
+        actions.extend(every_picture());
+        visit(&format!("?scenario={name}"), true, false, &actions);
+    }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(large_size(12, 20, 1_000)))]
 
     #[test]
     #[ignore = "a long run: `cargo xtask test --all` includes it"]
@@ -155,18 +167,10 @@ proptest! {
         });
         visit("", false, false, &begin.into_iter().chain(steps).collect::<Vec<_>>());
     }
-
-    #[test]
-    fn in_every_view(name in prop::sample::select(&actions::SCENARIOS[..]), mut actions in actions()) {
-        // The charts need some seconds of requests, which a slow playback would not reach.
-        actions.extend([Action::Send(Message::TakeOffer(Offer::Measure)), Action::Settle]);
-        actions.extend(every_picture());
-        visit(&format!("?scenario={name}"), true, false, &actions);
-    }
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(large_size(1, 20, 60)))]
+    #![proptest_config(ProptestConfig::with_cases(large_size(1, 3, 60)))]
 
     #[test]
     #[ignore = "a long run: `cargo xtask test --all` includes it"]
@@ -178,7 +182,7 @@ proptest! {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(large_size(3, 15, 30)))]
+    #![proptest_config(ProptestConfig::with_cases(large_size(3, 5, 30)))]
 
     #[test]
     #[ignore = "a long run: `cargo xtask test --all` includes it"]

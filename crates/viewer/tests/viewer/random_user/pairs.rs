@@ -193,7 +193,7 @@ fn try_pair(Pair { actions, gap_ms }: Pair) {
 #[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn the_laws_hold_for_every_pair_of_actions() {
     // The steps are primes, so that a part has every kind in both places, and both gaps.
-    let pairs: Vec<Pair> = all_pairs().into_iter().step_by(large_size(307, 11, 1)).collect();
+    let pairs: Vec<Pair> = all_pairs().into_iter().step_by(large_size(307, 47, 1)).collect();
     let has_failed = |pair: &&Pair| {
         catch_unwind(|| try_pair(**pair)).inspect_err(|_| eprintln!("in {pair:?}")).is_err()
     };
@@ -219,7 +219,7 @@ fn the_laws_hold_where_a_node_is_removed_or_joins_again_beside_its_own_fault() {
     all_pairs()
         .into_iter()
         .filter(changes_the_ring)
-        .step_by(large_size(53, 1, 1))
+        .step_by(large_size(53, 7, 1))
         .for_each(try_pair);
 }
 

@@ -162,7 +162,7 @@ fn assert_undo_and_redo_pass_all_states(mut tab: Tab, moves: &[Move]) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(large_size(16, 200, 2_000)))]
+    #![proptest_config(ProptestConfig::with_cases(large_size(16, 40, 2_000)))]
 
     #[test]
     fn undo_and_redo_pass_every_state_of_a_run(moves in moves()) {
