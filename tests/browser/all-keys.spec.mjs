@@ -23,7 +23,7 @@ const placeOfWords = (ringside, words) =>
     return { x, y };
   });
 
-test('a screen reader gets the band and the cards, and axe finds nothing', async ({ page }) => {
+test('a screen reader gets the band and the cards, and axe finds nothing', { tag: '@long' }, async ({ page }) => {
   const ringside = await partitionUnderTraffic(page);
   await ringside.pause();
   await expect(ringside.picture).toHaveAccessibleName(/On 20% of the ring: only Ann’s side/);
@@ -36,7 +36,7 @@ test('a screen reader gets the band and the cards, and axe finds nothing', async
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(360);
 });
 
-test('the pointer and the keyboard get the counts of a range, and her own request returns to One key', async ({ page }) => {
+test('the pointer and the keyboard get the counts of a range, and her own request returns to One key', { tag: '@long' }, async ({ page }) => {
   const ringside = await partitionUnderTraffic(page);
   await ringside.pause();
   const { x, y } = await placeOfWords(ringside, 'only Ann’s side');

@@ -22,7 +22,7 @@ async function press(page, ...keys) {
 }
 
 for (const [colorScheme, ground] of [['light', 255], ['dark', 0]]) {
-  test(`the charts have curves in ${colorScheme} forced colours, and the chosen one is marked`, async ({ page }) => {
+  test(`the charts have curves in ${colorScheme} forced colours, and the chosen one is marked`, { tag: '@long' }, async ({ page }) => {
     const ringside = await firstVisit(page);
     await ringside.look('Staleness');
     await ringside.workload.click();
@@ -45,7 +45,7 @@ for (const [colorScheme, ground] of [['light', 255], ['dark', 0]]) {
   });
 }
 
-test('at 200% zoom, the picture and the controls that change it are in sight together', async ({ page }) => {
+test('at 200% zoom, the picture and the controls that change it are in sight together', { tag: '@long' }, async ({ page }) => {
   await page.setViewportSize({ width: 683, height: 384 });
   const ringside = await firstVisit(page);
   const expectInSight = async (...names) => {
@@ -64,7 +64,7 @@ test('at 200% zoom, the picture and the controls that change it are in sight tog
   await expect(page.locator('.board')).toBeInViewport({ ratio: 0.98 });
 });
 
-test('skip links are short, the focus stays, and a partition under traffic is heard', async ({ page }) => {
+test('skip links are short, the focus stays, and a partition under traffic is heard', { tag: '@long' }, async ({ page }) => {
   const ringside = await firstVisit(page);
   await press(page, 'Tab', 'Tab');
   await expect(page.getByRole('link', { name: 'Jump to the controls' })).toBeInViewport();
@@ -119,7 +119,7 @@ test('Share, Markdown and a hand-in copy within their click', async ({ page }) =
   expect(page.url()).not.toContain('Mia');
 });
 
-test('Stage outlasts a reload, and a cancelled file chooser leaves the editor open', async ({ page }) => {
+test('Stage outlasts a reload, and a cancelled file chooser leaves the editor open', { tag: '@long' }, async ({ page }) => {
   const ringside = await firstVisit(page);
   await ringside.click('Stage');
   await page.reload();
@@ -130,7 +130,7 @@ test('Stage outlasts a reload, and a cancelled file chooser leaves the editor op
   await expect(page.getByRole('dialog')).toBeVisible();
 });
 
-test('the button beside a switch scrolls Settings to its group every time', async ({ page }) => {
+test('the button beside a switch scrolls Settings to its group every time', { tag: '@long' }, async ({ page }) => {
   const ringside = await firstVisit(page);
   for (const name of ['Sloppy quorum', 'Anti-entropy', 'Anti-entropy']) {
     await ringside.click(`Options of ${name}`);

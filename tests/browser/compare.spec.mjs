@@ -16,7 +16,7 @@ async function openCompare(page) {
   return ringside;
 }
 
-test('Compare recommends a majority, and saves the table that the command prints', async ({ page }) => {
+test('Compare recommends a majority, and saves the table that the command prints', { tag: '@long' }, async ({ page }) => {
   test.slow();
   const ringside = await openCompare(page);
   await expect(page.locator('.measured progress')).toHaveCount(0, { timeout: 120_000 });

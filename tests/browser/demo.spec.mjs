@@ -84,7 +84,7 @@ test('a teacher gives the whole demo by mouse', { tag: '@quick' }, async ({ page
   await says(/F joins, and becomes a replica of 9 of 16 keys\. Streaming is complete\./);
 });
 
-test('a remote alone gives the tour on Stage, and its switches and quorums stay in sight among all controls', async ({ page }) => {
+test('a remote alone gives the tour on Stage, and its switches and quorums stay in sight among all controls', { tag: '@long' }, async ({ page }) => {
   await page.goto('./');
   const ringside = new Ringside(page);
   await ringside.button('Runs').click(SLOWLY);

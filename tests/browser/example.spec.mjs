@@ -49,7 +49,7 @@ test('an example is typed, corrected and presented by keyboard', async ({ page }
   await expect(area(page)).toHaveValue(TEXT);
 });
 
-test('the presented line stays in sight when its answer makes it taller', async ({ page }) => {
+test('the presented line stays in sight when its answer makes it taller', { tag: '@long' }, async ({ page }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   const ringside = await openEditor(page);
   const writes = ['Ann writes cart = [milk, flour, eggs, bacon]', 'Ben writes cart = [eggs, milk, ham]'];

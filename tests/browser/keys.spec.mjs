@@ -162,7 +162,7 @@ test('arrow keys lead through tabs and lines', async ({ page }) => {
   await expect(times.last()).toBeFocused();
 });
 
-test('every control can be reached by Tab, and shows its focus', async ({ page }) => {
+test('every control can be reached by Tab, and shows its focus', { tag: '@long' }, async ({ page }) => {
   test.setTimeout(120_000);
   const ringside = await Ringside.open(page);
   await ringside.ask('Write', { value: 'blue' });

@@ -178,7 +178,7 @@ test.describe('on a first visit', () => {
   test.use({ storageState: { cookies: [], origins: [] } });
 
   for (const language of ['English', 'Deutsch']) {
-    test(`the first five minutes have one filled button, and their offers take one line: ${language}`, async ({ page }) => {
+    test(`the first five minutes have one filled button, and their offers take one line: ${language}`, { tag: '@long' }, async ({ page }) => {
       test.setTimeout(120_000);
       await page.setViewportSize({ width: 1366, height: 768 });
       await page.goto('./');

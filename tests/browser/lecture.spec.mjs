@@ -105,7 +105,7 @@ async function begin(page, title) {
   await click(page, 'Add step');
 }
 
-test('a double click deletes one lecture, and another tab that edits it stops and can restore it', async ({ page, context }) => {
+test('a double click deletes one lecture, and another tab that edits it stops and can restore it', { tag: '@long' }, async ({ page, context }) => {
   await begin(page, 'Old');
   await begin(page, 'Dynamo');
   const other = await context.newPage();
@@ -128,7 +128,7 @@ test('a double click deletes one lecture, and another tab that edits it stops an
   await expect(outline.locator('li li')).toHaveCount(1);
 });
 
-test('with full storage, the outline tells the truth, and the lecture is stored once there is room', async ({ page }) => {
+test('with full storage, the outline tells the truth, and the lecture is stored once there is room', { tag: '@long' }, async ({ page }) => {
   await begin(page, 'Old');
   await click(page, 'Write', 'Add step', 'Read', 'Add step');
   await page.goto('./#?teach=all');

@@ -183,7 +183,7 @@ test('a key opens the panel, Escape closes it, and the focus follows', async ({ 
   await expect(ringside.button('Partition')).toBeVisible();
 });
 
-test('axe finds nothing where everything is open', async ({ page }) => {
+test('axe finds nothing where everything is open', { tag: '@long' }, async ({ page }) => {
   const ringside = await Ringside.open(page);
   await show(page, 'Network');
   await ringside.click('Rare faults');

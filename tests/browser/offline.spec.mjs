@@ -99,7 +99,7 @@ test('the second visit works without a network, with all parts of the app', asyn
   await expect(page.getByRole('region', { name: 'Messages' })).toBeVisible();
 });
 
-test('the saved copy has the text, the search and the drawings of the manual, but no screenshots', async ({ page, site }) => {
+test('the saved copy has the text, the search and the drawings of the manual, but no screenshots', { tag: '@long' }, async ({ page, site }) => {
   await visit(page, site);
   site.isDown = true;
   await page.goto(`${site.address}manual/#?search=quorums`);
@@ -108,7 +108,7 @@ test('the saved copy has the text, the search and the drawings of the manual, bu
   expect(await page.evaluate(async () => Boolean(await caches.match('../pictures/ring.png')))).toBe(false);
 });
 
-test('the saved manual opens under both addresses of a host that redirects .html away', async ({ page, site }) => {
+test('the saved manual opens under both addresses of a host that redirects .html away', { tag: '@long' }, async ({ page, site }) => {
   site.shortensAddresses = true;
   await visit(page, site);
   await page.goto(`${site.address}manual/store/ring.html`);
@@ -126,7 +126,7 @@ test.describe('in real time', () => {
   // The smoke test is written for any engine, so it cannot run the clock.
   test.use({ hasRealClock: true });
 
-  test('the saved files stand in for those that stall halfway, and any other file is waited for', async ({ page, site }) => {
+  test('the saved files stand in for those that stall halfway, and any other file is waited for', { tag: '@long' }, async ({ page, site }) => {
     test.slow();
     await visit(page, site);
     writeFileSync(join(site.folder, 'own.txt'), 'A teacher’s file');
@@ -192,7 +192,7 @@ test('two installations of the app on one host keep their own files', { tag: '@r
   expect((await ownOf('')).length).toBeGreaterThan(10);
 });
 
-test('after an update, the saved copy is the new build as a whole', async ({ page, site }) => {
+test('after an update, the saved copy is the new build as a whole', { tag: '@long' }, async ({ page, site }) => {
   await visit(page, site);
   publishUpdate(site);
   await page.evaluate(async () => void (await (await navigator.serviceWorker.ready).update()));
@@ -221,7 +221,7 @@ for (const [fault, settings] of Object.entries({
   stalls: { stallMs: 600_000, faultyFiles: /main_bg\.wasm$/ },
   fails: { hasError: true, faultyFiles: /\.wasm$/ },
 })) {
-  test(`the whole saved copy starts if the program of a new build ${fault}`, async ({ page, site }) => {
+  test(`the whole saved copy starts if the program of a new build ${fault}`, { tag: '@long' }, async ({ page, site }) => {
     await visit(page, site);
     await page.goto('about:blank');
     publishUpdate(site);

@@ -108,7 +108,7 @@ test('a typed example is presented in its frame', async ({ page, host }) => {
   await expect.poll(() => slide(page)).toBe(2);
 });
 
-test('in a long page, a story waits until it is scrolled into view', async ({ page, host, baseURL }) => {
+test('in a long page, a story waits until it is scrolled into view', { tag: '@long' }, async ({ page, host, baseURL }) => {
   await host(`<div style="height: 300vh"></div>${embed(baseURL, STORY)}`);
   const play = page.frameLocator('iframe').getByRole('button', { name: 'Play', exact: true });
   await expect(caption(page)).toBeAttached();

@@ -108,7 +108,7 @@ test('a presenter’s remote goes through the story in stage mode', async ({ pag
 /** Stories that lead to another view than the ring, each with the step that shows it. */
 const VIEWS = { 'anti-entropy': 6, 'failure-detector': 4, 'latency-alone': 3, 'lecture-cart': 3 };
 
-test('letters are as large in the views to which stories lead', async ({ page }) => {
+test('letters are as large in the views to which stories lead', { tag: '@long' }, async ({ page }) => {
   test.slow();
   await page.setViewportSize({ width: 1024, height: 768 });
   for (const [scenario, step] of Object.entries(VIEWS)) {
@@ -150,7 +150,7 @@ for (const viewport of [{ width: 1366, height: 768 }, { width: 1280, height: 720
     test.use({ viewport, reducedMotion: 'reduce' });
 
     for (const language of ['en', 'de']) {
-      test(`nothing is covered, and among all controls the tabs form one row that stays in its place (${language})`, async ({ page }) => {
+      test(`nothing is covered, and among all controls the tabs form one row that stays in its place (${language})`, { tag: '@long' }, async ({ page }) => {
         await page.goto(`./#?scenario=partition&lang=${language}`);
         await expect(page.getByRole('main')).toBeVisible();
         await page.keyboard.press('l');

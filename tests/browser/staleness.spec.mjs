@@ -154,7 +154,7 @@ test('the chart has a table, and the numbers are those of the store', async ({ p
   );
 });
 
-test('an operator crashes a zone, and changes a limit', async ({ page }) => {
+test('an operator crashes a zone, and changes a limit', { tag: '@long' }, async ({ page }) => {
   const ringside = await openScenario(page, 'Three zones, three replicas');
   await show(page, null);
   await ringside.click('Zone 1');
@@ -261,7 +261,7 @@ test('a new seed is drawn', async ({ page }) => {
   await expect(seed).toHaveValue(/^\d{1,6}$/);
 });
 
-test('axe finds nothing about the staleness of a run in trouble', async ({ page }) => {
+test('axe finds nothing about the staleness of a run in trouble', { tag: '@long' }, async ({ page }) => {
   const ringside = await openScenario(page, 'Stale reads without any failure');
   await runTo(page, 6);
   await openDetails(ringside, 'After a write');

@@ -91,7 +91,7 @@ for (const [scenario, idles] of Object.entries(STORIES)) {
   });
 }
 
-test('axe finds nothing in a story', async ({ page }) => {
+test('axe finds nothing in a story', { tag: '@long' }, async ({ page }) => {
   await page.goto('./#?scenario=healthy');
   await expect(page.getByRole('main')).toBeVisible();
   const check = async (part) => expect(await violationsInBothThemes(page, { part })).toEqual([]);

@@ -58,7 +58,7 @@ test('keys go back and forth as well, but not while typing', async ({ page }) =>
   expect(await time.now()).toEqual(stays);
 });
 
-test('axe finds nothing in a jump, an explanation and a branch', async ({ page }) => {
+test('axe finds nothing in a jump, an explanation and a branch', { tag: '@long' }, async ({ page }) => {
   const time = await Time.open(page);
   await time.ask('Write', { value: 'blue' });
   await time.stepToTheEnd();

@@ -50,7 +50,7 @@ async function openView(page, view) {
 
 for (const { name, viewport, letters, isStage } of SCREENS) {
   for (const [scenario, step] of MOMENTS) {
-    test(`every view of ${scenario} can be read on ${name}`, async ({ page }) => {
+    test(`every view of ${scenario} can be read on ${name}`, { tag: '@long' }, async ({ page }) => {
       await page.setViewportSize(viewport);
       const ringside = await openStory(page, scenario, step);
       if (isStage) await page.keyboard.press('l');

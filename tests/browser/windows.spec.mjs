@@ -34,7 +34,7 @@ const STEPS = {
 
 for (const language of ['en', 'de']) {
   for (const run of ['', '&scenario=local-quorum']) {
-    test(`real windows hold the picture and the controls: ${language} ${run}`, async ({ page }) => {
+    test(`real windows hold the picture and the controls: ${language} ${run}`, { tag: '@long' }, async ({ page }) => {
       await page.goto(`./#?lang=${language}${run}`);
       await expect(page.getByRole('main')).toBeVisible();
       await expect(page.locator('html')).toHaveAttribute('lang', language);

@@ -103,8 +103,10 @@ const REPEATED_CHECKS: [&str; 5] =
     ["quick-tests", "served-app", "quick-browser", "served-browser", "smoke"];
 
 /// The checks that rarely break. `--ci` leaves them out.
-const RARE_CHECKS: [&str; 8] =
-    ["benches", "docs", "wasm", "wide-font", "trunk", "single-file", "firefox", "webkit"];
+#[rustfmt::skip]
+const RARE_CHECKS: [&str; 9] = [
+    "benches", "prediction-accuracy", "docs", "wasm", "wide-font", "trunk", "single-file", "firefox", "webkit",
+];
 
 /// The checks from which `--changed` chooses.
 #[rustfmt::skip]
@@ -509,18 +511,8 @@ mod tests {
             ["quick-tests", "served-app", "quick-browser", "served-browser", "smoke"]
         );
         assert_eq!(
-            left_out(Suite::Ci)[4..],
-            [
-                "benches",
-                "docs",
-                "wasm",
-                "wide-font",
-                "smoke",
-                "trunk",
-                "single-file",
-                "firefox",
-                "webkit"
-            ]
+            left_out(Suite::Ci)[4..].join(" "),
+            "benches prediction-accuracy docs wasm wide-font smoke trunk single-file firefox webkit"
         );
     }
 
