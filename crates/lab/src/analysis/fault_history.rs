@@ -3,11 +3,14 @@
 use std::borrow::Cow;
 
 use ringside_sim::{Entry, EntryKind, Intervention};
-use ringside_store::{Instant, Quorum, Settings};
+use ringside_store::{Duration, Instant, Levels, Quorum, Settings};
 
 use crate::faults::ActiveFaults;
 use crate::lab::Lab;
 use crate::observers::FaultStep;
+
+/// A state that lasts for less than this is only a step on the way, as between a change of R and one of W.
+pub const BRIEF_PHASE: Duration = Duration::from_ms(2_500);
 
 /// A span of time in which a fault lasted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -92,9 +95,27 @@ pub fn former_quorums(lab: &Lab) -> Vec<(Instant, Quorum)> {
     replaced.collect()
 }
 
-/// Returns the N, R and W from before their latest change, or `None` if they have never changed.
-pub fn previous_quorum(lab: &Lab) -> Option<Quorum> {
-    former_quorums(lab).pop().map(|(_, quorum)| quorum)
+/// Returns the last quorum that lasted for [`BRIEF_PHASE`] before the present one, or else the run's first, with its
+/// consistency levels. Returns `None` if it equals the present quorum.
+pub fn previous_quorum(lab: &Lab) -> Option<(Quorum, Levels)> {
+    let mut present = (lab.run.first_quorum, lab.scenario().cluster.levels());
+    let mut previous = present;
+    let mut since = Instant::ZERO;
+    for entry in lab.interventions() {
+        let new = match entry.kind {
+            EntryKind::Intervention(Intervention::Quorum(quorum)) => (quorum, Levels::default()),
+            EntryKind::Intervention(Intervention::Levels { quorum, levels }) => (quorum, levels),
+            _ => continue,
+        };
+        if new != present {
+            if entry.at.since(since) >= BRIEF_PHASE {
+                previous = present;
+            }
+            present = new;
+            since = entry.at;
+        }
+    }
+    (previous != present).then_some(previous)
 }
 
 /// Returns the store's settings after all changes of a moment.

@@ -90,7 +90,7 @@ impl Coordinator {
 }
 
 /// The WARS model with all its settings (Bailis et al., VLDB 2012, section 4.1).
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Wars {
     n: u16,
     r: u16,
@@ -99,9 +99,7 @@ pub struct Wars {
     coordinator: Coordinator,
     through: Through,
     /// Whether a read reaches its replicas in the order in which the coordinator asked them.
-    #[serde(rename = "in_order")]
     reads_arrive_in_order: bool,
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(super) prefers_own_region: bool,
     clients: Clients,
     levels: Levels,
@@ -176,6 +174,16 @@ impl Wars {
             levels,
             legs,
         })
+    }
+
+    /// Returns the same model with other quorums, and without consistency levels.
+    ///
+    /// # Errors
+    ///
+    /// Returns the errors of [`Wars::new`].
+    pub fn with_quorum(&self, n: u16, r: u16, w: u16) -> Result<Self, WarsError> {
+        let Self { levels, legs, .. } = Self::new(n, r, w, self.reads_to, self.legs.clone())?;
+        Ok(Self { n, r, w, levels, legs, ..*self })
     }
 
     /// Sets the nodes from which coordinators are drawn.

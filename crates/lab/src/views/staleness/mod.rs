@@ -22,8 +22,8 @@ pub use changes::{ClusterChange, Subject, TrafficAspect, changes, lasting_state,
 pub use harm::{Limits, calm_seconds, indicator_in, last_harm};
 pub use load::{ClusterLoad, NodeLoad, Rate, is_rate_raised_without_limit};
 pub use model::{
-    ModelError, ModelParameters, assumes_coordinator, model_coordinator, model_level,
-    model_parameters, model_parameters_with,
+    ModelError, ModelParameters, assumes_coordinator, model_coordinator, model_parameters,
+    model_parameters_with, model_with_quorum,
 };
 pub use nodes::{
     NodeFigures, RECENT_SECONDS, has_fault_ended, lagging_nodes, node_figures,

@@ -15,7 +15,7 @@ use ringside_staleness::pbs::{
     Clients, Coordinator, Delay, Layout, Legs, ReadsTo, Wars, WarsError,
 };
 use ringside_store::settings::{Ask, Order, ReadRepair};
-use ringside_store::{Duration, Level, NodeId, PreferenceList, Range, Settings};
+use ringside_store::{Duration, Level, Levels, NodeId, PreferenceList, Quorum, Range, Settings};
 use thiserror::Error;
 
 use crate::faults::Fault;
@@ -79,7 +79,6 @@ pub fn model_parameters_with(
 
 fn model(lab: &Lab, choice: CoordinatorChoice) -> Result<Wars, ModelError> {
     let quorum = lab.cluster().quorum();
-    let levels = lab.run.cluster.levels();
     let reads_to = match lab.run.cluster.settings().quorum.ask {
         Ask::All => ReadsTo::All,
         Ask::Quorum => ReadsTo::Quorum,
@@ -91,6 +90,16 @@ fn model(lab: &Lab, choice: CoordinatorChoice) -> Result<Wars, ModelError> {
     let clients = lab.cluster().home_centre().map_or(Clients::Anywhere, |_| Clients::SameRegion);
     let wars =
         wars.with_clients(clients).preferring_own_region(lab.cluster().placement().is_some());
+    model_with_quorum(&wars, quorum, lab.cluster().levels())
+}
+
+/// Returns a run's model as it would be with other quorums and consistency levels.
+///
+/// # Errors
+///
+/// Fails if the model cannot represent these quorums.
+pub fn model_with_quorum(wars: &Wars, quorum: Quorum, levels: Levels) -> Result<Wars, ModelError> {
+    let wars = wars.with_quorum(quorum.n(), quorum.r(), quorum.w()).map_err(ModelError)?;
     Ok(wars.with_levels(model_level(levels.read), model_level(levels.write)))
 }
 
@@ -375,6 +384,6 @@ fn round_trip_chance_above(legs: &Legs, limit: Duration) -> f64 {
 }
 
 /// Converts a consistency level to the model's own type, whose levels have the same names.
-pub fn model_level(level: Option<Level>) -> Option<ringside_staleness::pbs::Level> {
+fn model_level(level: Option<Level>) -> Option<ringside_staleness::pbs::Level> {
     level?.name().parse().ok()
 }

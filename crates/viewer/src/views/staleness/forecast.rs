@@ -1,30 +1,15 @@
 //! The predictor's jobs and their forecasts, as plain data.
 
 use ringside_lab::format::Reason;
-use ringside_lab::pbs::{
-    Coordinator, Legs, Levels, Point, Prediction, PredictionReport, Quantile, ReadsTo, Share, Wars,
-};
+use ringside_lab::pbs::{Point, Prediction, PredictionReport, Quantile, Share, Wars};
 use serde::{Deserialize, Serialize};
 
 use super::WordedError;
 
-/// A prediction to compute: the model's parameters, the times and the trials.
+/// A prediction to compute: the model, the times and the trials.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Job {
-    /// The number of replicas of a key.
-    pub(crate) n: u16,
-    /// The number of answers that a read needs.
-    pub(crate) r: u16,
-    /// The number of acknowledgements that a write needs.
-    pub(crate) w: u16,
-    /// The replicas that a read is sent to.
-    pub(crate) reads_to: ReadsTo,
-    /// How the coordinator of a request is chosen.
-    pub(crate) coordinator: Coordinator,
-    /// The consistency levels, which override R and W.
-    pub(crate) levels: Levels,
-    /// The delay distributions of the four message legs in the WARS model.
-    pub(crate) legs: Legs,
+    pub(crate) wars: Wars,
     /// The times after the commit at which to predict the chance of a fresh read, in milliseconds.
     pub(crate) times_ms: Vec<f64>,
     pub(crate) trials: u32,
@@ -146,32 +131,23 @@ impl Job {
     ///
     /// # Errors
     ///
-    /// Returns the reason if the model or a time is invalid.
+    /// Returns the reason if a time is invalid.
     fn prediction(&self) -> Result<Prediction, WordedError> {
-        let wars = Wars::new(self.n, self.r, self.w, self.reads_to, self.legs.clone())
-            .map_err(|error| WordedError::new(error.reason()))?;
-        let wars = wars.with_coordinator(self.coordinator);
-        let wars = wars.with_levels(self.levels.read, self.levels.write);
-        Prediction::new(wars, &self.times_ms, self.seed)
+        Prediction::new(self.wars.clone(), &self.times_ms, self.seed)
             .map_err(|error| WordedError::new(error.reason()))
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use ringside_lab::pbs::Preset;
+    use ringside_lab::pbs::{Clients, Coordinator, Preset, ReadsTo};
 
     use super::*;
 
     fn job() -> Job {
+        let wars = Wars::new(3, 1, 1, ReadsTo::All, Preset::Wan.legs()).expect("a model");
         Job {
-            n: 3,
-            r: 1,
-            w: 1,
-            reads_to: ReadsTo::All,
-            coordinator: Coordinator::Replica,
-            levels: Levels::default(),
-            legs: Preset::LnkdDisk.legs(),
+            wars: wars.with_coordinator(Coordinator::Replica).with_clients(Clients::SameRegion),
             times_ms: vec![0.0, 10.0],
             trials: FIRST_SLICE_TRIALS + SLICE_TRIALS + 7,
             seed: 1,
@@ -198,23 +174,21 @@ mod tests {
     #[test]
     fn a_prediction_uses_the_model_of_its_job() {
         let job = job();
-        let wars = Wars::new(3, 1, 1, ReadsTo::All, Preset::LnkdDisk.legs()).expect("a model");
-        let wars = wars.with_coordinator(Coordinator::Replica);
-        assert_eq!(job.prediction().map(|prediction| prediction.wars().clone()), Ok(wars));
+        assert_eq!(job.prediction().map(|prediction| prediction.wars().clone()), Ok(job.wars));
     }
 
     #[test]
     fn an_impossible_job_is_answered_with_the_reason() {
-        let mut work = RunningJob::new(1, Purpose::Row(3), Job { r: 4, ..job() });
+        let mut work = RunningJob::new(1, Purpose::Row(3), Job { times_ms: vec![-1.0], ..job() });
         assert!(work.run_slice());
-        let reason = work.answer().map(|answer| answer.outcome.expect_err("R above N").to_string());
-        assert_eq!(reason.as_deref(), Some("r is 4, but must be from 1 to 3"));
+        let reason =
+            work.answer().map(|answer| answer.outcome.expect_err("a negative time").to_string());
+        assert!(reason.as_ref().is_some_and(|reason| reason.contains("-1")), "{reason:?}");
     }
 
     #[test]
     fn requests_and_answers_survive_encoding_and_decoding() {
-        let order =
-            PredictorRequest::Rows(7, vec![job(), Job { legs: Preset::Wan.legs(), ..job() }]);
+        let order = PredictorRequest::Rows(7, vec![job(), Job { seed: 2, ..job() }]);
         let bytes = postcard::to_vec(&order).expect("bytes");
         assert_eq!(postcard::from_bytes(&bytes), Ok(order));
         let mut work = RunningJob::new(7, Purpose::Row(1), job());

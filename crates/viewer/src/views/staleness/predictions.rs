@@ -9,9 +9,9 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use ringside_lab::fault_history::previous_quorum;
-use ringside_lab::pbs::{Coordinator, Legs, Levels, ReadsTo, Wars};
+use ringside_lab::pbs::{Coordinator, Wars};
 use ringside_lab::views::staleness::{
-    ModelError, ModelParameters, assumes_coordinator, model_level,
+    ModelError, ModelParameters, assumes_coordinator, model_with_quorum,
 };
 use ringside_lab::{Lab, Quorum};
 use ringside_language::text;
@@ -107,20 +107,12 @@ pub(super) struct WorkerRequests {
     curve_inputs: Option<Wars>,
     /// The choice that was in force at that request.
     curve_choice: Option<QuorumChoice>,
-    previous_quorum: Option<Quorum>,
+    previous_choice: Option<QuorumChoice>,
     rows_request_number: u32,
-    rows_inputs: Option<RowsInputs>,
+    /// The model of each row of the Compare table.
+    rows_inputs: Option<Vec<(QuorumChoice, Wars)>>,
     /// Whether a stopped worker has left a request unanswered.
     has_given_up: bool,
-}
-
-/// The inputs that the rows of the Compare table depend on.
-#[derive(Debug, PartialEq)]
-struct RowsInputs {
-    choices: Vec<QuorumChoice>,
-    legs: Legs,
-    reads_to: ReadsTo,
-    coordinator: Coordinator,
 }
 
 impl WorkerRequests {
@@ -144,36 +136,39 @@ impl WorkerRequests {
                 return;
             }
         };
-        let model_quorum = [wars.n(), wars.r(), wars.w()];
-        let previous_quorum = previous_quorum(lab);
-        if self.curve_inputs.as_ref() != Some(wars) || self.previous_quorum != previous_quorum {
+        let previous_choice =
+            previous_quorum(lab).map(|(quorum, levels)| QuorumChoice { quorum, levels });
+        if self.curve_inputs.as_ref() != Some(wars) || self.previous_choice != previous_choice {
             self.curve_request_number += 1;
             self.curve_inputs = Some(wars.clone());
             self.curve_choice = Some(QuorumChoice::in_force(lab));
-            self.previous_quorum = previous_quorum;
-            let job = prediction_job(wars, model_quorum, curve_times_ms(), CURVE_TRIALS);
-            send(effects, &PredictorRequest::Curve(self.curve_request_number, Box::new(job)));
+            self.previous_choice = previous_choice;
+            send(
+                effects,
+                &PredictorRequest::Curve(self.curve_request_number, curve_job(wars.clone())),
+            );
             Rc::make_mut(predictions).awaited[0] = true;
             self.request_previous_curve(effects, wars, Rc::make_mut(predictions));
         }
-        let rows_inputs = RowsInputs {
-            choices: compared_choices(lab),
-            legs: wars.legs().clone(),
-            reads_to: wars.reads_to(),
-            coordinator: advised_coordinator(lab, wars),
+        let advised = wars.clone().with_coordinator(advised_coordinator(lab, wars));
+        let row = |choice: QuorumChoice| {
+            let model = model_with_quorum(&advised, choice.quorum, choice.levels);
+            (choice, model.expect("every row has the N of the run's model"))
         };
-        if self.rows_inputs.as_ref() != Some(&rows_inputs) {
-            let row_job = |QuorumChoice { quorum, levels }: &QuorumChoice| Job {
-                levels: Levels { read: model_level(levels.read), write: model_level(levels.write) },
-                coordinator: rows_inputs.coordinator,
-                ..prediction_job(wars, [quorum.n(), quorum.r(), quorum.w()], vec![0.0], ROW_TRIALS)
+        let rows: Vec<_> = compared_choices(lab).into_iter().map(row).collect();
+        if self.rows_inputs.as_ref() != Some(&rows) {
+            let row_job = |(_, wars): &(_, Wars)| Job {
+                wars: wars.clone(),
+                times_ms: vec![0.0],
+                trials: ROW_TRIALS,
+                seed: SEED,
             };
-            let jobs = rows_inputs.choices.iter().map(row_job).collect();
+            let jobs = rows.iter().map(row_job).collect();
             let predictions = Rc::make_mut(predictions);
-            predictions.awaited[1] = !rows_inputs.choices.is_empty();
-            predictions.is_curve_a_row = rows_inputs.coordinator == wars.coordinator();
+            predictions.awaited[1] = !rows.is_empty();
+            predictions.is_curve_a_row = advised == *wars;
             self.rows_request_number += 1;
-            self.rows_inputs = Some(rows_inputs);
+            self.rows_inputs = Some(rows);
             send(effects, &PredictorRequest::Rows(self.rows_request_number, jobs));
         }
     }
@@ -187,15 +182,19 @@ impl WorkerRequests {
         predictions: &mut Predictions,
     ) {
         predictions.previous_curve = None;
-        let Some(quorum) = self.previous_quorum else { return };
-        if predictions.curve_quorum() == Some(quorum)
+        let Some(choice) = self.previous_choice else { return };
+        if predictions.curve_choice == Some(choice)
             && let Some(Ok(forecast)) = &predictions.curve
         {
-            predictions.previous_curve = Some((quorum, forecast.clone()));
+            predictions.previous_curve = Some((choice.quorum, forecast.clone()));
         }
-        let sizes = [quorum.n(), quorum.r(), quorum.w()];
-        let job = prediction_job(wars, sizes, curve_times_ms(), CURVE_TRIALS);
-        send(effects, &PredictorRequest::PreviousCurve(self.curve_request_number, Box::new(job)));
+        // The model cannot represent every earlier N, such as one above the present number of nodes.
+        if let Ok(wars) = model_with_quorum(wars, choice.quorum, choice.levels) {
+            send(
+                effects,
+                &PredictorRequest::PreviousCurve(self.curve_request_number, curve_job(wars)),
+            );
+        }
     }
 
     /// Answers the open requests with an error, because the worker has stopped. Other inputs start it again.
@@ -233,13 +232,14 @@ impl WorkerRequests {
             (Purpose::PreviousCurve, Some(_), _)
                 if answer.request_number == self.curve_request_number =>
             {
-                predictions.previous_curve = self.previous_quorum.zip(forecast.ok());
+                predictions.previous_curve =
+                    self.previous_choice.map(|choice| choice.quorum).zip(forecast.ok());
             }
             (Purpose::Row(index), _, Some(rows_inputs))
                 if answer.request_number == self.rows_request_number =>
             {
-                let choice = rows_inputs.choices[index as usize];
-                predictions.awaited[1] &= index as usize + 1 < rows_inputs.choices.len();
+                let (choice, _) = rows_inputs[index as usize];
+                predictions.awaited[1] &= index as usize + 1 < rows_inputs.len();
                 predictions.rows.retain(|(other, _)| *other != choice);
                 predictions.rows.push((choice, forecast));
             }
@@ -262,20 +262,6 @@ fn send(effects: &mut VecDeque<Effect>, request: &PredictorRequest) {
     effects.push_back(Effect::SendToWorker(WorkerKind::Predictor, encode(request)));
 }
 
-/// Returns the job that predicts the given N, R and W with the delays in `wars`. The consistency levels in `wars` are
-/// used only if N, R and W equal those in `wars`.
-fn prediction_job(wars: &Wars, [n, r, w]: [u16; 3], times_ms: Vec<f64>, trials: u32) -> Job {
-    let is_model_quorum = (n, r, w) == (wars.n(), wars.r(), wars.w());
-    Job {
-        levels: if is_model_quorum { wars.levels() } else { Levels::default() },
-        n,
-        r,
-        w,
-        reads_to: wars.reads_to(),
-        coordinator: wars.coordinator(),
-        legs: wars.legs().clone(),
-        times_ms,
-        trials,
-        seed: SEED,
-    }
+fn curve_job(wars: Wars) -> Box<Job> {
+    Box::new(Job { wars, times_ms: curve_times_ms(), trials: CURVE_TRIALS, seed: SEED })
 }

@@ -2,6 +2,7 @@
 
 use ringside_lab::Duration;
 use ringside_lab::axis::{Axis, Scale, Tick, Unit, format_value, round_step};
+use ringside_lab::fault_history::BRIEF_PHASE;
 use ringside_lab::faults::Fault;
 use ringside_lab::format::{configured_duration_ms, measured_duration_ms};
 use ringside_lab::plot::Table;
@@ -73,7 +74,7 @@ pub struct NamedPhase {
 impl NamedPhase {
     /// Whether it has only just begun, or was only a step on the way, as between a change of R and one of W.
     pub(crate) fn is_brief(&self) -> bool {
-        self.span.to_ms - self.span.from_ms < 2_500.0
+        self.span.to_ms - self.span.from_ms < BRIEF_PHASE.as_ms()
     }
 
     /// Whether it has enough requests for a share, or has waited long enough for them.

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::axis::round_step;
+use ringside_lab::fault_history::BRIEF_PHASE;
 use ringside_lab::format::{rough_share_of, wait};
 use ringside_lab::frame::Frame;
 use ringside_lab::guarantees::Strength;
@@ -51,13 +52,15 @@ impl WindowPlot {
             .iter()
             .flat_map(|forecast| &forecast.fresh)
             .map(|(_, fresh)| 1.0 - fresh.value);
-        let earlier_lengths = match last {
-            Some(last)
-                if last.phase_from < phase_from && last.windows.lengths.len() >= LEAST_WRITES =>
-            {
-                last.windows.lengths[..].into()
-            }
-            _ => last.map_or_default(|last| last.earlier_lengths.clone()),
+        let is_baseline = |last: &&Self| {
+            let has_lasted = phase_from.since(last.phase_from) >= BRIEF_PHASE;
+            last.phase_from < phase_from
+                && last.windows.lengths.len() >= LEAST_WRITES
+                && (has_lasted || last.earlier_lengths.is_empty())
+        };
+        let earlier_lengths = match last.filter(is_baseline) {
+            Some(last) => last.windows.lengths[..].into(),
+            None => last.map_or_default(|last| last.earlier_lengths.clone()),
         };
         Some(Self {
             windows,
