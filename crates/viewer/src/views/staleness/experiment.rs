@@ -191,7 +191,7 @@ impl Experiment<'_> {
         let waits_in_tail = self.frame.settings.quorum.ask != Ask::All
             && !self.lab.faults().nodes_with(Impact::Slows).is_empty();
         let cost = match kind {
-            _ if self.has_outage() => Failed,
+            _ if has_outage(self.lab) => Failed,
             OperationKind::Read if waits_in_tail => Quantity::READ_P99,
             _ => median(kind),
         };
@@ -231,15 +231,6 @@ impl Experiment<'_> {
         }
         let reason = self.describe_slowness(kinds[0]);
         Claim { teaches_no_change: reason.is_some(), ..Claim::new(kinds.map(median), reason) }
-    }
-
-    /// Whether a node or a link is out of service.
-    pub(super) fn has_outage(&self) -> bool {
-        self.lab
-            .faults()
-            .list()
-            .iter()
-            .any(|fault| matches!(fault.impact(), Impact::Stops(_) | Impact::Blocks))
     }
 
     pub(super) fn is_a_replica_out_of_reach(&self) -> bool {
@@ -334,6 +325,12 @@ impl Experiment<'_> {
             )
         }
     }
+}
+
+/// Whether a node or a link is out of service.
+pub(super) fn has_outage(lab: &Lab) -> bool {
+    let faults = lab.faults().list();
+    faults.iter().any(|fault| matches!(fault.impact(), Impact::Stops(_) | Impact::Blocks))
 }
 
 /// Whether only Settings can make a change, and no control beside the picture.

@@ -360,7 +360,8 @@ impl Feature for Staleness {
             }
             (ViewKind::Staleness, StalenessChart::AfterWrite) => {
                 cases.push(CaseKind::StaleRead);
-                if let Some(finding) = self.windows().and_then(|plot| plot.finding(&snapshot.frame))
+                if let Some(finding) =
+                    self.windows().and_then(|plot| plot.finding(session.lab(), &snapshot.frame))
                 {
                     snapshot.caption = finding.caption;
                     remedy = finding.offer;

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use ringside_lab::axis::round_step;
 use ringside_lab::fault_history::BRIEF_PHASE;
+use ringside_lab::faults::Impact;
 use ringside_lab::format::{rough_share_of, wait};
 use ringside_lab::frame::Frame;
 use ringside_lab::guarantees::Strength;
@@ -12,8 +13,9 @@ use ringside_lab::views::staleness::windows::Windows;
 use ringside_lab::{Duration, Instant, Lab};
 use ringside_language::{count, text};
 
-use super::Finding;
+use super::experiment::has_outage;
 use super::forecast::Forecast;
+use super::{Finding, name_nodes};
 use crate::state::offer::Offer;
 
 /// The number of writes from which the caption gives figures.
@@ -72,7 +74,7 @@ impl WindowPlot {
         })
     }
 
-    pub(super) fn finding(&self, frame: &Frame) -> Option<Finding> {
+    pub(super) fn finding(&self, lab: &Lab, frame: &Frame) -> Option<Finding> {
         let Windows { lengths, reads, stale_count } = &self.windows;
         if lengths.len() < LEAST_WRITES {
             return None;
@@ -93,14 +95,17 @@ impl WindowPlot {
         let strength = frame.read_guarantee.strength();
         let is_fresh = strength == Strength::Kept && *stale_count == 0;
         let waiting = count!(w, "The ok waits for # replica.", "The ok waits for # replicas.");
+        let outage = describe_outage(lab).filter(|_| nonempty.last() == Some(&None));
         let mut detail = if nonempty.is_empty() {
             format!("{waiting} {}", text!("Each ok came after all replicas had the write."))
         } else if is_fresh {
-            text!("No read is stale: with R + W > N, each meets a replica that has the write.")
-                .to_owned()
+            let rule =
+                text!("No read is stale: with R + W > N, each meets a replica that has the write.");
+            outage.map_or(rule.to_owned(), |outage| format!("{outage} {rule}"))
         } else {
             format!(
-                "{waiting} {}",
+                "{} {}",
+                outage.unwrap_or(waiting),
                 text!("Reads inside a window: {stale} of {reads} stale.", reads = inside.count())
             )
         };
@@ -113,11 +118,25 @@ impl WindowPlot {
                 "# other stale reads missed writes that are not plotted."
             );
         }
-        let offer = if w > 1 && strength == Strength::Absent {
+        // While replicas are out of reach, a larger quorum only makes more requests fail.
+        let offer = if has_outage(lab) {
+            None
+        } else if w > 1 && strength == Strength::Absent {
             Some(Offer::ChangeR(r, r + 1))
         } else {
             (w < n && !nonempty.is_empty()).then_some(Offer::ChangeW(w, w + 1))
         };
         Some(Finding { caption: Caption::new(format!("R {r}, W {w}: {finding}"), detail), offer })
+    }
+}
+
+/// Names the partition or the stopped nodes that keep windows open.
+fn describe_outage(lab: &Lab) -> Option<String> {
+    let stopped = lab.faults().nodes_with(Impact::Stops);
+    if lab.sides().is_empty() {
+        (!stopped.is_empty())
+            .then(|| text!("No write reaches {nodes}.", nodes = name_nodes(&stopped)))
+    } else {
+        Some(text!("No write crosses the partition.").to_owned())
     }
 }
