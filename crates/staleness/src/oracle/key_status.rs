@@ -80,6 +80,11 @@ impl<'a, S: StoreModel> KeyStatus<'a, S> {
         self.state.replicas().any(|(_, versions, _)| !is_empty::<S>(versions))
     }
 
+    /// Lists the versions on all disks and in all hints.
+    pub fn version_sets(&self) -> impl Iterator<Item = &'a S::Copy> + use<'a, S> {
+        self.state.held_and_hinted()
+    }
+
     /// Whether the intended replicas all hold the same versions. Cheaper than
     /// [`agreement`](Self::agreement).
     pub fn is_full(&self) -> bool {

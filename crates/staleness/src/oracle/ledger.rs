@@ -29,6 +29,8 @@ pub(super) struct Ledger<Node> {
     pub(super) abandoned_nodes: Vec<Node>,
     /// The nodes that are down.
     pub(super) down_nodes: Vec<Node>,
+    /// Whether the store has been switched to an order that keeps siblings.
+    pub(super) keeps_siblings: bool,
 }
 
 impl<Node: Copy + Eq> Ledger<Node> {
@@ -45,6 +47,7 @@ impl<Node: Copy + Eq> Ledger<Node> {
             given_up: 0,
             abandoned_nodes: Vec::new(),
             down_nodes: Vec::new(),
+            keeps_siblings: false,
         }
     }
 

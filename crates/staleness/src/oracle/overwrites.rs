@@ -81,8 +81,9 @@ impl<S: StoreModel> Overwrites<S> {
 
     /// Records that an intended replica has replaced its `old` versions, and notes an ordinary overwrite.
     pub(super) fn replace(&mut self, old: &S::Copy, new: &S::Copy) {
-        for write in S::writes(old).filter(|write| S::order(*write) == WriteOrder::LastWriteWins) {
-            if !contains::<S>(new, write)
+        for write in S::writes(old) {
+            if order_among::<S>(write, [new]) == WriteOrder::LastWriteWins
+                && !contains::<S>(new, write)
                 && let Some(Progress::Acknowledged { number }) = self.causality.progress(write)
                 && self.has_next_write(new, number)
             {
@@ -102,7 +103,7 @@ impl<S: StoreModel> Overwrites<S> {
     where
         S::Copy: 'a,
     {
-        S::order(write) == WriteOrder::LastWriteWins
+        order_among::<S>(write, version_sets.clone()) == WriteOrder::LastWriteWins
             && version_sets.clone().any(|versions| contains::<S>(versions, write))
             && version_sets.any(|versions| self.has_next_write(versions, number))
     }
@@ -212,7 +213,7 @@ impl<S: StoreModel> Overwrites<S> {
     where
         S::Copy: 'a,
     {
-        match S::order(write) {
+        match order_among::<S>(write, version_sets.clone()) {
             // A `Causal` write is checked by `pop_overwritten` instead, because the write may come back as a sibling as
             // long as any node has it. A `Merged` write updates a counter or a set, and is never replaced.
             WriteOrder::Causal | WriteOrder::Merged => false,
@@ -244,6 +245,21 @@ impl<S: StoreModel> Overwrites<S> {
                 pasts.iter().any(|past| past.contains(vertex_id) == Some(false))
             }
         }
+    }
+}
+
+/// Returns the rule by which these version sets may replace a write. After a switch to last write wins, that rule also
+/// applies to earlier writes.
+fn order_among<'a, S: StoreModel<Copy: 'a>>(
+    write: S::Write,
+    version_sets: impl IntoIterator<Item = &'a S::Copy>,
+) -> WriteOrder {
+    let mut orders = version_sets.into_iter().flat_map(S::writes).map(S::order);
+    match S::order(write) {
+        WriteOrder::Causal if orders.any(|order| order == WriteOrder::LastWriteWins) => {
+            WriteOrder::LastWriteWins
+        }
+        own => own,
     }
 }
 

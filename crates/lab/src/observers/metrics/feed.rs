@@ -15,7 +15,8 @@ impl MetricsObserver {
         let at = observation.at;
         match observation.kind {
             ObservationKind::Copy { node, key, siblings } => {
-                let version_set = self.oracle_rules.version_set(siblings);
+                let version_set =
+                    self.oracle_rules.stored_version_set(self.monitor.oracle(), &key, siblings);
                 let was_stale = self.node_meter.recovery.as_ref().is_some_and(|recovery| {
                     recovery.stale_replicas(self.monitor.oracle(), &key).contains(&node)
                 });
@@ -26,7 +27,8 @@ impl MetricsObserver {
                 }
             }
             ObservationKind::Hinted { node, key, siblings } => {
-                let version_set = self.oracle_rules.version_set(siblings);
+                let version_set =
+                    self.oracle_rules.stored_version_set(self.monitor.oracle(), &key, siblings);
                 self.feed_oracle(at, |oracle, at| oracle.hinted(at, node, &key, &version_set));
             }
             ObservationKind::Named { request, key, dot } => {
@@ -109,6 +111,8 @@ impl MetricsObserver {
             EntryKind::Node { event, .. } => self.observe_event(at, event),
             EntryKind::Intervention(Intervention::Settings(settings)) => {
                 self.oracle_rules.change_settings(settings);
+                let keeps_siblings = !self.oracle_rules.has_one_version();
+                self.feed_oracle(at, |oracle, _| oracle.reconfigured(keeps_siblings));
             }
             EntryKind::Intervention(_)
             | EntryKind::Sent { .. }

@@ -7,7 +7,7 @@ use ringside_staleness::OperationKind;
 use ringside_staleness::oracle::Oracle;
 use ringside_store::settings::Order;
 use ringside_store::version::{Siblings, Version};
-use ringside_store::{Duration, Operation, RequestId, Response, Settings};
+use ringside_store::{Duration, Key, Operation, RequestId, Response, Settings};
 
 use super::store_adapter::{RingsideStore, VersionSet, Write};
 use crate::observers::verdict::had_no_effect;
@@ -18,6 +18,8 @@ pub(crate) struct OracleRules {
     /// Whether the last write wins, by the clocks of the coordinators. The writes of a register are ordered by
     /// what their writers had seen, whatever the clocks say.
     latest_wins: bool,
+    /// Whether keys have kept siblings at some time.
+    has_kept_siblings: bool,
     /// Whether keys are linearizable registers.
     register: bool,
     /// Whether all values have a time to live.
@@ -31,6 +33,7 @@ impl OracleRules {
         let latest_wins = settings.versions.order == Order::LastWriteWins;
         Self {
             latest_wins: latest_wins && !settings.quorum.register,
+            has_kept_siblings: !latest_wins && !settings.quorum.register,
             register: settings.quorum.register,
             expire: settings.deletes.default_ttl.is_some(),
             time_of_day,
@@ -38,7 +41,8 @@ impl OracleRules {
     }
 
     pub(crate) fn change_settings(&mut self, settings: &Settings) {
-        *self = Self::new(settings, self.time_of_day);
+        let new = Self::new(settings, self.time_of_day);
+        *self = Self { has_kept_siblings: self.has_kept_siblings || new.has_kept_siblings, ..new };
     }
 
     /// Whether a key has one version at a time, so that one of two concurrent writes is lost.
@@ -49,6 +53,22 @@ impl OracleRules {
     /// Converts siblings to the form that the oracle uses.
     pub(super) const fn version_set(self, versions: Siblings) -> VersionSet {
         VersionSet::new(versions, self.latest_wins)
+    }
+
+    /// Like [`Self::version_set`], for a disk or a hint. A version from before a switch to last write wins does not
+    /// replace its siblings: if the store drops them, they are lost.
+    pub(super) fn stored_version_set(
+        self,
+        oracle: &Oracle<RingsideStore>,
+        key: &Key,
+        versions: Siblings,
+    ) -> VersionSet {
+        let predates_switch = self.latest_wins
+            && self.has_kept_siblings
+            && oracle.key_status(key).is_some_and(|status| {
+                status.version_sets().any(|stored| stored.has_sibling_among(&versions))
+            });
+        VersionSet::new(versions, self.latest_wins && !predates_switch)
     }
 
     /// Passes the beginning or the end of an operation to an oracle. Any other entry is ignored.

@@ -23,13 +23,18 @@ pub(crate) struct RingsideStore;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct VersionSet {
     versions: Siblings,
-    /// Whether the last write won at that time.
+    /// Whether the versions replace others by their rank, because the last write won at that time.
     latest_wins: bool,
 }
 
 impl VersionSet {
     pub(crate) const fn new(versions: Siblings, latest_wins: bool) -> Self {
         Self { versions, latest_wins }
+    }
+
+    /// Whether the set has one of these versions, and was stored while keys kept siblings.
+    pub(super) fn has_sibling_among(&self, versions: &Siblings) -> bool {
+        !self.latest_wins && versions.iter().any(|version| self.versions.contains(version.dot))
     }
 }
 
@@ -99,7 +104,11 @@ impl StoreModel for RingsideStore {
     fn has(version_set: &VersionSet, write: Write) -> bool {
         // Among many siblings, the search for the write itself is much quicker.
         (version_set.versions.len() > 1 && version_set.versions.contains(write.dot()))
-            || version_set.versions.iter().any(|version| write.is_replaced_by(version))
+            || version_set.versions.iter().any(|version| {
+                // After a switch to last write wins, a new version also replaces earlier writes by its rank.
+                let is_outranked = || !write.is_update && version.last_write_rank() > write.rank();
+                write.is_replaced_by(version) || (version_set.latest_wins && is_outranked())
+            })
     }
 
     fn order(write: Write) -> WriteOrder {

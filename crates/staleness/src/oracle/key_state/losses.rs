@@ -15,6 +15,12 @@ impl<S: StoreModel> Oracle<S> {
         }
     }
 
+    /// Records whether the store keeps siblings from now on. While it does, a write that a replica holds is not lost,
+    /// whatever its rank.
+    pub const fn reconfigured(&mut self, keeps_siblings: bool) {
+        self.ledger.keeps_siblings = keeps_siblings;
+    }
+
     /// Records which nodes are down. The other replicas can lose a write without them.
     pub fn down(&mut self, at: u64, nodes: Vec<S::Node>) {
         let has_crashed = nodes.iter().any(|node| !self.ledger.down_nodes.contains(node));
@@ -70,7 +76,9 @@ impl<S: StoreModel> KeyState<S> {
                 {
                     break;
                 }
-                let is_lost = !down_slots.iter().any(|slot| holds(&holders[*slot].versions))
+                let can_survive = down_slots.iter().any(|slot| holds(&holders[*slot].versions))
+                    || (ledger.keeps_siblings && version_sets.clone().any(holds));
+                let is_lost = !can_survive
                     && overwrites.is_wrongly_replaced(
                         write,
                         history.invoked_sequence_by_number(number),
@@ -82,7 +90,7 @@ impl<S: StoreModel> KeyState<S> {
                     chain.remove(number);
                     *has_hidden_write = true;
                     ledger.lost(&pending);
-                    overwrites.end_pending(write);
+                    overwrites.stop_guarding(write);
                 } else if version_sets.clone().any(holds) {
                     break;
                 } else {

@@ -537,13 +537,16 @@ impl<S: StoreModel> KeyState<S> {
         let mut causal_past_cache = Vec::new();
         for chain in chains {
             while let Some(pending) = chain.first_converged() {
-                let is_lost = overwrites.is_wrongly_replaced(
-                    pending.write,
-                    history.invoked_sequence_by_number(pending.number),
-                    history,
-                    version_sets.clone(),
-                    &mut causal_past_cache,
-                );
+                let stays_as_sibling = ledger.keeps_siblings
+                    && version_sets.clone().any(|versions| contains::<S>(versions, pending.write));
+                let is_lost = !stays_as_sibling
+                    && overwrites.is_wrongly_replaced(
+                        pending.write,
+                        history.invoked_sequence_by_number(pending.number),
+                        history,
+                        version_sets.clone(),
+                        &mut causal_past_cache,
+                    );
                 if is_lost
                     && overwrites.awaits_overwrite(
                         pending.write,
@@ -557,10 +560,11 @@ impl<S: StoreModel> KeyState<S> {
                 if is_lost {
                     *has_hidden_write = true;
                     ledger.lost(&pending);
+                    overwrites.stop_guarding(pending.write);
                 } else {
                     ledger.converged(at, &pending);
+                    overwrites.end_pending(pending.write);
                 }
-                overwrites.end_pending(pending.write);
             }
         }
         self.remove_lost_while_down(ledger);
