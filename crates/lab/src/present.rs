@@ -3,6 +3,7 @@
 //! Settings, the editor and the lists above the ring change one value of it, and keep none of their own. So no control can
 //! overwrite another.
 
+use ringside_random::Popularity;
 use ringside_sim::CoordinatorChoice;
 use ringside_store::{Duration, NodeId};
 
@@ -109,9 +110,9 @@ pub fn present_traffic(lab: &Lab) -> Workload {
     let first = &lab.scenario().workload;
     // Without traffic, a scenario has the default workload or its filling writes, and neither was chosen as traffic.
     let is_default = *present == Workload { keys: present.keys, ..Workload::default() };
-    let is_filling =
+    let has_only_filled =
         first.on && *present == Workload { on: false, rate: present.rate, ..first.clone() };
-    if !has_own_traffic(lab.scenario()) && (is_default || is_filling) {
+    if !has_own_traffic(lab.scenario()) && (is_default || has_only_filled) {
         usual_traffic()
     } else {
         present.clone()
@@ -154,6 +155,34 @@ pub fn usual_traffic() -> Workload {
         distribution: Distribution::Hotspot { key_share: 0.02, operation_share: 0.9 },
         ..Workload::default()
     }
+}
+
+/// The number of keys from which [`filling_traffic`] draws, and the lowest number of such a key.
+const FILLING_KEYS: u32 = 1_000;
+
+/// Returns writes that fill a cluster with keys. Their keys are numbered above those of `traffic`, so it never meets them.
+/// If it gets more keys later, it finds that each was written by the client that owns it.
+pub fn filling_traffic(traffic: &Workload) -> Workload {
+    let skipped_keys = traffic.keys.clamp(FILLING_KEYS, Popularity::MAX_KEYS - FILLING_KEYS);
+    let keys = skipped_keys + FILLING_KEYS;
+    let key_share = (f64::from(skipped_keys) + 0.5) / f64::from(keys);
+    Workload {
+        on: true,
+        // This rate leaves slow nodes time for each write.
+        rate: 100.0,
+        read_share: 0.0,
+        keys,
+        clients: traffic.clients,
+        distribution: Distribution::Hotspot { key_share, operation_share: 0.0 },
+        ..Workload::default()
+    }
+}
+
+/// Whether a workload only adds keys.
+pub fn is_filling(workload: &Workload) -> bool {
+    let skips_keys =
+        matches!(workload.distribution, Distribution::Hotspot { operation_share: 0.0, .. });
+    workload.on && (workload.insert_share >= 1.0 || (skips_keys && workload.read_share == 0.0))
 }
 
 /// Returns the traffic in which the two sides of a partition write the same keys, at the rate and the size of `present`.

@@ -1,10 +1,11 @@
 //! The switches of the mechanisms and of traffic, and "Add a node". Each turns on whatever it needs, by ordinary commands.
 
-use ringside_lab::present::{coordinators_under_traffic, present_traffic};
+use ringside_lab::present::{coordinators_under_traffic, filling_traffic, present_traffic};
 use ringside_lab::scenario::Workload;
 use ringside_lab::views::ring::key_count;
 use ringside_lab::{Command, CoordinatorChoice, Duration, EntryKind, NodeId};
 use ringside_language::{count, text};
+use ringside_sorted::SortedSet;
 
 use super::Session;
 use crate::state::mechanism::Mechanism;
@@ -13,10 +14,7 @@ use crate::state::view::RingPictureKind;
 /// The number of keys that a cluster is given before a join, if it has fewer.
 const KEYS_FOR_A_JOIN: u64 = 7;
 
-/// The rate at which these keys are written, per second. It leaves slow nodes time for each write.
-const WRITES_PER_SECOND: f64 = 100.0;
-
-/// The virtual time in which the last of these writes reaches all its replicas.
+/// The virtual time in which the last added key reaches all its replicas.
 const SETTLING: Duration = Duration::from_ms(500);
 
 impl Session {
@@ -125,22 +123,21 @@ impl Session {
     /// Lets the clients of a workload write this many new keys, and runs until they have.
     pub(crate) fn add_keys(&mut self, count: u64) {
         let before = self.lab().workload().clone();
-        let inserts = Workload {
-            on: true,
-            rate: WRITES_PER_SECOND,
-            read_share: 0.0,
-            insert_share: 1.0,
-            ..Workload::default()
-        };
-        let started = self.execute(Command::Workload(inserts));
+        let filling = filling_traffic(&present_traffic(self.lab()));
+        let started = self.execute(Command::Workload(filling));
         assert!(started.is_ok(), "the workload is valid");
-        let mut begun = 0;
-        while begun < count {
+        let mut added = SortedSet::new();
+        while (added.len() as u64) < count {
             let written = self.lab().entries_written();
             self.run.timeline.step();
-            let entries = self.lab().journal(written..u64::MAX);
-            begun += entries.filter(|entry| matches!(entry.kind, EntryKind::Invoked { .. })).count()
-                as u64;
+            let lab = self.lab();
+            for entry in lab.journal(written..u64::MAX) {
+                if let EntryKind::Invoked { key, .. } = &entry.kind
+                    && lab.cluster().nodes().all(|node| node.disk.get(key).is_none())
+                {
+                    added.insert(key.position());
+                }
+            }
         }
         let restored = self.execute(Command::Workload(before));
         assert!(restored.is_ok(), "the workload was in force before");

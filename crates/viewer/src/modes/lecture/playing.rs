@@ -3,6 +3,7 @@
 
 use std::rc::Rc;
 
+use ringside_lab::present::is_filling;
 use ringside_lab::{Command, Duration, Instant, Scenario};
 
 use super::step::{StepRun, forget_choices};
@@ -103,9 +104,8 @@ impl Play {
         is_step_next: bool,
     ) -> Option<Instant> {
         let lab = session.lab();
-        let traffic = lab.workload();
         let now = lab.now();
-        if traffic.on && traffic.insert_share >= 1.0 {
+        if is_filling(lab.workload()) {
             // The app has added keys, at once.
             return Some(goal);
         }
