@@ -428,6 +428,12 @@ impl Lab {
                     .into_iter()
                     .for_each(|observation| self.record_observation(observation));
             }
+            if let EntryKind::Returned { request, outcome } = &entry.kind
+                && outcome.is_ok()
+                && self.run.cluster.is_preload(*request)
+            {
+                self.checker.summary.end_preload(*request);
+            }
             self.checker.on_entry(entry);
             if has_details {
                 self.observers.observe(entry, &self.checker.anomalies);

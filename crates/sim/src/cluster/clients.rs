@@ -468,7 +468,7 @@ impl Cluster {
             }
         }
         self.journal.write(self.now, EntryKind::Returned { request: id, outcome });
-        if self.request_handlings.get(&id).is_some_and(|handling| handling.is_preload) {
+        if self.is_preload(id) {
             self.inform_people(pending.request.key());
         }
         if let Some(put) = put {

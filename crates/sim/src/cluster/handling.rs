@@ -75,6 +75,11 @@ impl Cluster {
         }
     }
 
+    /// Whether a request writes a starting value.
+    pub fn is_preload(&self, request: RequestId) -> bool {
+        self.request_handlings.get(&request).is_some_and(|handling| handling.is_preload)
+    }
+
     /// Whether messages of a request are held until [`Cluster::deliver_late`].
     pub fn is_waiting_for_delivery(&self, request: RequestId) -> bool {
         self.options_of(request).postpones_timeout

@@ -23,7 +23,9 @@ const OPERATION_METRICS: [TwinMetric; 16] = [
     (label!("Failed reads"), |run| format::thousands(run.summary.reads.failed)),
     (label!("Read latency, median"), |run| format_ms(run.summary.reads.latency_ms.p50)),
     (label!("Read latency, p99"), |run| format_ms(run.summary.reads.latency_ms.p99)),
-    (label!("Writes that met their quorum"), |run| format::thousands(run.summary.writes.ok)),
+    (label!("Writes that met their quorum"), |run| {
+        format::thousands(run.summary.writes.ok - run.summary.preloads)
+    }),
     (label!("Failed writes"), |run| format::thousands(run.summary.writes.failed)),
     (label!("Write latency, median"), |run| format_ms(run.summary.writes.latency_ms.p50)),
     (label!("Write latency, p99"), |run| format_ms(run.summary.writes.latency_ms.p99)),

@@ -20,6 +20,8 @@ pub struct Summary {
     messages: MessageCounts,
     reads: OperationCounters,
     writes: OperationCounters,
+    /// The number of the successful writes that were preloads.
+    preloads: u64,
     pub(crate) skipped_writes: u64,
     /// The counters of the store's mechanisms, such as hinted handoff, read repair and anti-entropy.
     mechanisms: Mechanisms,
@@ -77,6 +79,13 @@ impl Summary {
         }
     }
 
+    /// Counts a successful preload before its entry is observed. It takes no time, so it has no latency.
+    pub(crate) fn end_preload(&mut self, request: RequestId) {
+        self.in_progress.swap_remove(&request);
+        self.writes.ok += 1;
+        self.preloads += 1;
+    }
+
     /// Returns the counters of the store's mechanisms, such as hinted handoff and read repair.
     pub const fn mechanisms(&self) -> &Mechanisms {
         &self.mechanisms
@@ -108,6 +117,7 @@ impl Summary {
             },
             reads: self.reads.report(),
             writes: self.writes.report(),
+            preloads: self.preloads,
             skipped_writes: self.skipped_writes,
             in_progress: self.in_progress.len() as u64,
             mechanisms: self.mechanisms.clone(),
@@ -134,7 +144,8 @@ impl OperationCounters {
 
     fn report(&self) -> OperationReport {
         let latency_ms_at = |quantile: f64| {
-            (self.ok > 0).then(|| self.latency_us.value_at_quantile(quantile) as f64 / 1e3)
+            (!self.latency_us.is_empty())
+                .then(|| self.latency_us.value_at_quantile(quantile) as f64 / 1e3)
         };
         let latency_ms = Quantiles {
             p50: latency_ms_at(0.5),
@@ -190,6 +201,9 @@ pub struct SummaryReport {
     pub reads: OperationReport,
     /// The writes, including deletes.
     pub writes: OperationReport,
+    /// The number of the successful writes that were preloads, and no requests of a client.
+    #[serde(skip)]
+    pub preloads: u64,
     /// The writes of the workload that were not sent, because their client was still writing that key.
     pub skipped_writes: u64,
     /// The number of operations that had not ended yet.
@@ -231,7 +245,7 @@ pub struct OperationReport {
     pub ok: u64,
     /// The number of operations that missed their quorum, were refused, or were not answered in time.
     pub failed: u64,
-    /// The latencies of the operations that met their quorum, as their clients saw them.
+    /// The latencies of the operations that met their quorum, as their clients saw them. Preloads have none.
     pub latency_ms: Quantiles,
 }
 
