@@ -99,7 +99,6 @@ impl Lab {
     #[must_use]
     pub fn for_interest(mut self, interest: Interest) -> Self {
         self.interest = interest;
-        self.run.cluster.keep_gauges(if interest.has_details() { KEPT_SECONDS } else { 0 });
         if interest == Interest::Operations {
             self.run.cluster.journal_mut().store_only_operations();
         }
