@@ -2,6 +2,7 @@
 
 use ringside_sim::ClientId;
 use ringside_store::version::Siblings;
+use ringside_store::version::Siblings;
 
 use super::{VersionFrame, version_frames};
 use crate::lab::Lab;
@@ -56,4 +57,15 @@ pub fn have_others_seen_more(lab: &Lab, key: &str, client: ClientId) -> bool {
     let key = lab.key(key);
     let own_context = lab.run.cluster.client_context(&key, client);
     lab.run.cluster.informed_context(&key, client) != own_context
+}
+
+/// Lists the versions of a key on each disk and in each hint.
+pub fn stored_versions<'run>(lab: &'run Lab, key: &str) -> Vec<&'run Siblings> {
+    let key = lab.key(key);
+    let mut stored = Vec::new();
+    for node in lab.cluster().nodes() {
+        stored.extend(node.disk.get(&key));
+        stored.extend(node.disk.hints().of_key(&key).map(|(_, versions, _)| versions));
+    }
+    stored
 }

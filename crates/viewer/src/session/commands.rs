@@ -3,11 +3,12 @@
 //! The user acts as one of the *people* Ann, Ben and Cy. During a partition they are on different sides. At the *automatic
 //! pace*, the app chooses the playback speed and skips idle time.
 
-use ringside_lab::frame::{NodeGroup, have_others_seen_more, is_writing};
+use ringside_lab::frame::{NodeGroup, have_others_seen_more, is_writing, stored_versions};
 use ringside_lab::timeline::Timeline;
 use ringside_lab::views::ring::shown_messages;
 use ringside_lab::{
-    ClientId, Command, CommandError, Lab, NodeId, Operation, Person, RequestId, UserRequest,
+    ClientId, Command, CommandError, Lab, NodeId, Operation, Person, RequestId, UserRequest, Value,
+    VersionVector,
 };
 use ringside_language::text;
 
@@ -24,7 +25,9 @@ use crate::state::request_form::{RequestForm, ValueField, Verb};
 impl Session {
     pub(super) fn handle_form(&mut self, message: FormMessage) {
         match message {
-            FormMessage::SetValue(value) => self.form.value = ValueField::typed(value),
+            FormMessage::SetValue(value) => {
+                self.form.value = ValueField::typed(value, self.version_stamp());
+            }
             FormMessage::SetPerson(person) => self.form.person = person,
             FormMessage::SetCoordinator(node) if node == self.form.chosen_coordinator => {}
             FormMessage::SetCoordinator(node) => {
@@ -85,8 +88,7 @@ impl Session {
     /// Sends the request in the form as a person, through a node on her side of the partition.
     pub(super) fn send_request_as(&mut self, person: Person, verb: Verb) {
         // A conflict between milk and milk would show nothing.
-        let form =
-            if self.form.value.is_used() { self.offered_form(None) } else { self.request_form() };
+        let form = self.offered_form(None);
         self.send_form(&RequestForm { person, through: None, ..form }, verb);
     }
 
@@ -97,44 +99,58 @@ impl Session {
         self.send_form(&RequestForm { through: through.or(form.through), ..form }, Verb::Put);
     }
 
-    /// Returns the form for a write that the app offers. Its value differs from `rival`, and from what any node holds.
+    /// Returns the form for a write that the app offers. Its value is that of the field, unless that is `rival`,
+    /// is stored for the key, or is on its way there.
     pub(crate) fn offered_form(&self, rival: Option<&str>) -> RequestForm {
         let form = self.request_form();
         // Repeating an update of a counter or a set is useful.
         if form.data_type.is_some() && rival.is_none() {
             return form;
         }
-        let key = self.lab().key(&form.key);
+        let lab = self.lab();
+        let stored = stored_versions(lab, &form.key);
         let mut taken = Vec::from_iter(rival);
-        taken.extend(self.form.value.is_used().then_some(self.form.value.text.as_str()));
-        for node in self.lab().cluster().nodes() {
-            let hinted = node.disk.hints().of_key(&key).map(|(_, versions, _)| versions);
-            for versions in hinted.chain(node.disk.get(&key)) {
-                taken.extend(
-                    versions.iter().filter_map(|version| Some(version.value.as_ref()?.as_str())),
-                );
-            }
-        }
+        taken.extend(stored.iter().flat_map(|versions| versions.values()).map(Value::as_str));
+        let mut writes = lab.commands().iter().filter_map(|(_, command)| write_request_of(command));
+        let last_write = writes.rfind(|write| write.key == form.key);
+        taken.extend(
+            last_write
+                .filter(|write| is_writing(lab, write.key, write.client))
+                .and_then(|write| write.value),
+        );
         RequestForm { value: unused_proposal(form.value, &|value| taken.contains(&value)), ..form }
     }
 
-    /// Returns the value that the user has typed, unless she has already written it.
-    pub(crate) fn typed_value(&self) -> Option<String> {
-        self.form.value.is_fresh().then(|| self.form.value.text.clone())
+    /// Returns the user's own merge of the selected key's siblings: a value that she has typed after the last of them.
+    pub(crate) fn typed_merge(&self) -> Option<String> {
+        self.form.value.merge_of(self.version_stamp()).map(str::to_owned)
+    }
+
+    /// Returns a number that changes when another key is selected, or the selected key gets a new version.
+    fn version_stamp(&self) -> u64 {
+        let key = &self.selection.key;
+        let mut clock = VersionVector::new();
+        stored_versions(self.lab(), key).iter().for_each(|versions| clock.merge(&versions.clock()));
+        clock
+            .iter()
+            .fold(self.lab().key(key).position(), |stamp, (_, count)| stamp.wrapping_add(count))
     }
 
     pub(super) fn send_form(&mut self, form: &RequestForm, verb: Verb) {
-        match form.command(verb) {
-            Some(command) => {
-                if self.execute_user_command(command).is_ok()
-                    && let Some(node) = form.chosen_coordinator
-                    && form.through == Some(node)
-                    && self.lab().cluster().node(node).is_some_and(|view| !view.up)
-                {
-                    self.add_side_effect(text!("The chosen coordinator {node} is down."));
-                }
-            }
-            None => self.notify_while(Notice::info(text!("Type a key first.")), Cause::NoKey),
+        let Some(command) = form.command(verb) else {
+            return self.notify_while(Notice::info(text!("Type a key first.")), Cause::NoKey);
+        };
+        if self.execute_user_command(command).is_err() {
+            return;
+        }
+        if verb == Verb::Put {
+            self.form.value.show_substitute(&form.value);
+        }
+        if let Some(node) = form.chosen_coordinator
+            && form.through == Some(node)
+            && self.lab().cluster().node(node).is_some_and(|view| !view.up)
+        {
+            self.add_side_effect(text!("The chosen coordinator {node} is down."));
         }
     }
 
@@ -354,7 +370,11 @@ impl Session {
         let is_takeover = is_takeover(&command, &self.run.timeline);
         self.share_context(&command);
         let is_partition = matches!(command, Command::Partition(_) | Command::Isolate(_));
+        let is_write = write_request_of(&command).is_some();
         let request_id = self.run.timeline.command(command)?;
+        if is_write {
+            self.form.value.forget_merge();
+        }
         if is_partition {
             self.dragged_partition_line = None;
         }

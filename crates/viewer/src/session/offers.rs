@@ -289,7 +289,7 @@ impl Session {
         let Some(read) = self.selected_operation() else { return };
         let (Some(person), Some(outcome)) = (Person::of(read.client), read.outcome) else { return };
         let values = outcome.versions.iter().filter_map(|version| version.value.as_deref());
-        let value = self.typed_value().or_else(|| Some(merge_values(&values.collect::<Vec<_>>())));
+        let value = self.typed_merge().or_else(|| Some(merge_values(&values.collect::<Vec<_>>())));
         let operation = Operation::Put;
         let form = self.request_form();
         _ = self.execute_user_command(Command::Ask {

@@ -87,7 +87,7 @@ impl Form {
         let fields = [
             percent_encode(&self.value.text),
             self.value.is_typed.to_string(),
-            self.value.is_used.to_string(),
+            self.value.typed_over.map_or_default(|stamp| stamp.to_string()),
             self.person.side().to_string(),
             self.chosen_coordinator.map_or_default(|node| node.0.to_string()),
             self.ttl.map_or_default(|ttl| ttl.as_us().to_string()),
@@ -102,7 +102,7 @@ impl Form {
             value: ValueField {
                 text: percent_decode(fields.next()?)?,
                 is_typed: fields.next()?.parse().ok()?,
-                is_used: fields.next()?.parse().ok()?,
+                typed_over: fields.next()?.parse().ok(),
             },
             person: Person::on_side(fields.next()?.parse().ok()?),
             chosen_coordinator: fields.next()?.parse().ok().map(NodeId),
@@ -118,38 +118,45 @@ pub(crate) struct ValueField {
     pub(crate) text: String,
     /// Whether the user has typed the text.
     is_typed: bool,
-    /// Whether the typed text has been written since.
-    is_used: bool,
+    /// A stamp of the versions that the selected key had when the text was typed. It is `None` after the next write.
+    typed_over: Option<u64>,
 }
 
 impl Default for ValueField {
     fn default() -> Self {
-        Self { text: first_proposed(), is_typed: false, is_used: false }
+        Self { text: first_proposed(), is_typed: false, typed_over: None }
     }
 }
 
 impl ValueField {
-    /// Creates a field with a text that the user has typed.
-    pub(crate) fn typed(text: String) -> Self {
-        Self { text, is_typed: true, is_used: false }
+    /// Creates a field with a text that the user has typed. `stamp` identifies the versions of the selected key.
+    pub(crate) const fn typed(text: String, stamp: u64) -> Self {
+        Self { text, is_typed: true, typed_over: Some(stamp) }
     }
 
     pub(crate) const fn is_typed(&self) -> bool {
         self.is_typed
     }
 
-    pub(crate) const fn is_used(&self) -> bool {
-        self.is_used
+    /// Returns the text if the user has typed it over these versions, and has written nothing since.
+    pub(crate) fn merge_of(&self, stamp: u64) -> Option<&str> {
+        (self.typed_over == Some(stamp) && !self.text.is_empty()).then_some(&self.text)
     }
 
-    /// Whether the user has typed a text, and has not written it yet.
-    pub(crate) const fn is_fresh(&self) -> bool {
-        self.is_typed && !self.is_used && !self.text.is_empty()
+    /// Notes that the user writes something, after which the text is no merge of hers.
+    pub(crate) const fn forget_merge(&mut self) {
+        self.typed_over = None;
+    }
+
+    /// Shows the value that an offer has written in place of a typed text.
+    pub(crate) fn show_substitute(&mut self, value: &str) {
+        if self.is_typed {
+            value.clone_into(&mut self.text);
+        }
     }
 
     /// Proposes the next value if `value`, which was just written, is the current proposal.
     pub(crate) fn on_written(&mut self, value: &str) {
-        self.is_used |= self.is_typed && self.text == value;
         if !self.is_typed && self.text == value {
             self.text = proposed_after(value);
         }
@@ -219,7 +226,7 @@ mod tests {
         value.reset(None);
         assert_eq!(value.text, "blue");
 
-        let mut own = ValueField::typed("blue".to_owned());
+        let mut own = ValueField::typed("blue".to_owned(), 0);
         own.on_written("blue");
         own.reset(Some("red"));
         assert_eq!(own.text, "blue");

@@ -55,6 +55,7 @@ pub(super) fn lose_write(session: &mut Session, pair: [NodeId; 2], adds_keys: bo
         Some(Err(error)) => return session.refuse(error.to_string()),
         _ => return,
     }
+    session.form.value.show_substitute(&form.value);
     if deepens {
         session.add_side_effect(text!(
             "The trees now have {number} leaves: more hashes to keep, fewer keys to send.",

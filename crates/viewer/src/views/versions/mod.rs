@@ -208,7 +208,7 @@ impl Feature for Versions {
     fn handle(&mut self, session: &mut Session, message: VersionsMessage) {
         match message {
             VersionsMessage::Merge => {
-                let typed = session.typed_value();
+                let typed = session.typed_merge();
                 self.start_merge(session, |lineage| {
                     let siblings = lineage.current.iter().map(|index| &lineage.versions[*index]);
                     let values: Vec<&str> =
@@ -370,6 +370,7 @@ fn make_conflict(session: &mut Session) {
     if session.execute_user_command(Command::InformPeople { key: key.clone() }).is_err() {
         return;
     }
+    session.form.value.show_substitute(&ann_value);
     for (person, value, replica) in
         [(Person::FIRST, ann_value, replicas.first()), (Person::SECOND, ben_value, replicas.last())]
     {
