@@ -52,6 +52,7 @@ mod run;
 pub mod scenario;
 mod sentences;
 pub mod story;
+pub mod successor;
 pub mod timeline;
 pub mod twins;
 pub mod verdict;

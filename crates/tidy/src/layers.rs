@@ -88,7 +88,7 @@ const LAB: LayeredCrate = LayeredCrate {
         &["views"],
         &["panels", "present"],
         &["timeline"],
-        &["twins", "story", "export", "answers"],
+        &["twins", "story", "successor", "export", "answers"],
         &["model_checking"],
         &["lib"],
     ],

@@ -26,6 +26,7 @@ pub use reader::ClientReads;
 pub use reader::client_reads;
 pub use reader::have_others_seen_more;
 pub use reader::is_writing;
+pub(crate) use reader::merged_versions;
 pub use reader::stored_versions;
 
 use ringside_sim::{ClientId, CoordinatorChoice, Endpoint, LinkImpairment, Loss, Regions};

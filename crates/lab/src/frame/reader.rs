@@ -1,7 +1,6 @@
 //! The versions of a key that the user's clients have read, which their next writes replace.
 
-use ringside_sim::ClientId;
-use ringside_store::version::Siblings;
+use ringside_sim::{ClientId, Cluster};
 use ringside_store::version::Siblings;
 
 use super::{VersionFrame, version_frames};
@@ -26,15 +25,8 @@ pub struct ClientReads {
 
 /// Splits the current versions of a key into those that one of the user's clients has read, and the others.
 pub fn client_reads(lab: &Lab, key: &str, client: ClientId) -> ClientReads {
+    let present = merged_versions(lab.cluster(), key);
     let key = lab.key(key);
-    let order = lab.run.cluster.settings().order();
-    let mut present = Siblings::new();
-    for view in lab.run.cluster.nodes() {
-        let hinted = view.disk.hints().of_key(&key).map(|(_, siblings, _)| siblings);
-        for siblings in view.disk.get(&key).into_iter().chain(hinted) {
-            present.merge(siblings, order);
-        }
-    }
     let seen = lab.run.cluster.informed_context(&key, client);
     let is_read: Vec<bool> = present.iter().map(|version| seen.contains(version.dot)).collect();
     let mut read = Vec::new();
@@ -60,12 +52,21 @@ pub fn have_others_seen_more(lab: &Lab, key: &str, client: ClientId) -> bool {
 }
 
 /// Lists the versions of a key on each disk and in each hint.
-pub fn stored_versions<'run>(lab: &'run Lab, key: &str) -> Vec<&'run Siblings> {
-    let key = lab.key(key);
+pub fn stored_versions<'run>(cluster: &'run Cluster, key: &str) -> Vec<&'run Siblings> {
+    let key = cluster.key(key);
     let mut stored = Vec::new();
-    for node in lab.cluster().nodes() {
+    for node in cluster.nodes() {
         stored.extend(node.disk.get(&key));
         stored.extend(node.disk.hints().of_key(&key).map(|(_, versions, _)| versions));
     }
     stored
+}
+
+/// Returns the versions of a key that remain once all disks and hints are merged.
+pub(crate) fn merged_versions(cluster: &Cluster, key: &str) -> Siblings {
+    let mut merged = Siblings::new();
+    for versions in stored_versions(cluster, key) {
+        merged.merge(versions, cluster.settings().order());
+    }
+    merged
 }

@@ -89,11 +89,11 @@ impl Tokens {
         weighted.weights.get(node.index()).copied().unwrap_or(1)
     }
 
-    /// Returns `random` tokens for each node, times the node's present weight, except that `node` has `weight`.
-    #[must_use]
-    pub fn with_weight(&self, random: u16, node: NodeId, weight: u16) -> Self {
-        let weight_of = |other| if other == node { weight } else { self.weight_of(other) };
-        let mut weights: Vec<u16> = (0..MAX_NODES).map(NodeId).map(weight_of).collect();
+    /// Returns `random` tokens for each node, times its weight. The weights start with node A, and further nodes have
+    /// weight 1. If the largest node would get too many tokens, all nodes get fewer.
+    pub fn weighted(random: u16, mut weights: Vec<u16>) -> Self {
+        let random =
+            random.min(MAX_TOKENS / weights.iter().fold(1, |most, weight| most.max(*weight)));
         while weights.pop_if(|last| *last == 1).is_some() {}
         if weights.is_empty() {
             Self::Random(random)

@@ -123,10 +123,14 @@ pub fn is_opening_scenario(other: &Scenario) -> bool {
         && other.events.iter().all(|event| event.at == Duration::ZERO)
 }
 
-/// Whether `other` is the scenario of the opening, or a run that was saved from it.
+/// Whether `other` is the scenario of the opening, or a run that was saved from it or that continues it.
 pub fn begins_with_opening(other: &Scenario) -> bool {
     let first_write = other.events.get(OTHER_KEYS.len());
-    is_opening_scenario(other) || first_write.is_some_and(|event| event.command == put(0))
+    let keeps_its_key = other.title == OWN_TITLE.english()
+        && other.events.iter().any(|event| event.command.value_written_to(KEY).is_some());
+    is_opening_scenario(other)
+        || keeps_its_key
+        || first_write.is_some_and(|event| event.command == put(0))
 }
 
 /// Returns the write of a round. Round 0 is the initial write, which happens before the run is shown.

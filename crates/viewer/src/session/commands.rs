@@ -108,7 +108,7 @@ impl Session {
             return form;
         }
         let lab = self.lab();
-        let stored = stored_versions(lab, &form.key);
+        let stored = stored_versions(lab.cluster(), &form.key);
         let mut taken = Vec::from_iter(rival);
         taken.extend(stored.iter().flat_map(|versions| versions.values()).map(Value::as_str));
         let mut writes = lab.commands().iter().filter_map(|(_, command)| write_request_of(command));
@@ -121,7 +121,7 @@ impl Session {
         RequestForm { value: unused_proposal(form.value, &|value| taken.contains(&value)), ..form }
     }
 
-    /// Returns the user's own merge of the selected key's siblings: a value that she has typed after the last of them.
+    /// Returns the user's own merge of the selected key's siblings: a value that was typed after the last of them.
     pub(crate) fn typed_merge(&self) -> Option<String> {
         self.form.value.merge_of(self.version_stamp()).map(str::to_owned)
     }
@@ -130,7 +130,9 @@ impl Session {
     fn version_stamp(&self) -> u64 {
         let key = &self.selection.key;
         let mut clock = VersionVector::new();
-        stored_versions(self.lab(), key).iter().for_each(|versions| clock.merge(&versions.clock()));
+        stored_versions(self.lab().cluster(), key)
+            .iter()
+            .for_each(|versions| clock.merge(&versions.clock()));
         clock
             .iter()
             .fold(self.lab().key(key).position(), |stamp, (_, count)| stamp.wrapping_add(count))

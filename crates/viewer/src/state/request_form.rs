@@ -143,7 +143,7 @@ impl ValueField {
         (self.typed_over == Some(stamp) && !self.text.is_empty()).then_some(&self.text)
     }
 
-    /// Notes that the user writes something, after which the text is no merge of hers.
+    /// Notes that the user writes something, after which the text no longer counts as a typed merge.
     pub(crate) const fn forget_merge(&mut self) {
         self.typed_over = None;
     }

@@ -29,6 +29,7 @@ mod homework;
 mod improvising;
 mod incidents;
 mod inspector;
+mod kept_cluster;
 mod labels;
 mod lecture;
 mod lecture_directing;

@@ -9,7 +9,7 @@ use ringside_lab::views::ring::describe_doomed_siblings;
 use ringside_lab::views::staleness::{OperationKind, Phase, counted_in_phase};
 use ringside_language::{count, text};
 
-use super::experiment::{Claim, Experiment, median};
+use super::experiment::{Claim, Experiment, has_outage, median};
 use super::quantity::Quantity;
 use super::quantity::Quantity::{Backlog, Conflicts, Failed, LostWrites, RefusedHints, Stale};
 use crate::state::offer::Offer;
@@ -108,7 +108,7 @@ impl Experiment<'_> {
                 let reason = text!("Fallbacks vote, so a read can be stale although R + W > N.");
                 Claim::new(
                     [Failed, Stale],
-                    (self.has_outage() && self.frame.read_guarantee.overlap > 0)
+                    (has_outage(self.lab) && self.frame.read_guarantee.overlap > 0)
                         .then(|| reason.to_owned()),
                 )
             } else {

@@ -63,6 +63,11 @@ fn of_shares(text: &str, frame: &RangesFrame, snapshot: &Snapshot) -> Option<boo
         (frame.ranges.len() / bars.len()).to_string() == each && number(share) >= extremes(bars)[1]
     } else if let Some([_, node]) = parts(text, "*the ring goes on past 0 to *.") {
         frame.ranges.iter().any(|range| range.end >= 1.0 && range.owner.to_string() == node)
+    } else if let Some([shares]) = parts(text, "Of the ring, *.") {
+        let is_true = |part| {
+            parts(part, "* belongs to * (*").is_some_and(|[share, node, _]| has_figure(node, share))
+        };
+        shares.split(", ").all(is_true)
     } else {
         let [node, share, other, least] = parts(text, "* owns * of the ring, and * *.")?;
         has_figure(node, share) && has_figure(other, least)

@@ -1,7 +1,6 @@
 //! The caption of "Ranges", and its offers. It quotes the figures of the bars.
 
 use ringside_lab::format::list;
-use ringside_lab::scenario::Tokens;
 use ringside_lab::views::ring::Caption;
 use ringside_lab::views::ring::ranges::Handover;
 use ringside_lab::views::staleness::{ClusterLoad, is_rate_raised_without_limit};
@@ -9,7 +8,7 @@ use ringside_lab::{Lab, NodeId};
 use ringside_language::{count, text};
 use ringside_sorted::sort_few;
 
-use super::{Bars, BarsKind, HotKey, RangesFrame};
+use super::{Bar, Bars, BarsKind, HotKey, RangesFrame};
 use crate::format;
 use crate::model::Snapshot;
 use crate::state::offer::Offer;
@@ -46,13 +45,19 @@ fn share_finding(lab: &Lab, frame: &RangesFrame) -> Option<(Caption, Vec<Offer>)
     let choice = TokenChoice::of(scenario).filter(|_| is_one_ring && scenario.example.is_none())?;
     let [smallest, largest] = frame.bars.extremes()?;
     let share = &largest.figure;
+    let describe_if_larger = |bar: &Bar| {
+        let weight = scenario.cluster.tokens.weight_of(bar.node);
+        (weight > 1).then(|| {
+            text!("{share} belongs to {node} ({weight}×)", node = bar.node, share = bar.figure)
+        })
+    };
+    let larger_machines: Vec<String> =
+        frame.bars.rows.iter().filter_map(describe_if_larger).collect();
     let (headline, detail) = match choice {
-        TokenChoice::Random(_) if matches!(scenario.cluster.tokens, Tokens::Weighted(_)) => (
+        TokenChoice::Random(_) if !larger_machines.is_empty() => (
             text!(
-                "{node} owns {share} of the ring, and {other} {least}.",
-                node = largest.node,
-                other = smallest.node,
-                least = smallest.figure
+                "Of the ring, {shares}.",
+                shares = format::first_few(&larger_machines, MAX_NAMED)
             ),
             text!("A larger machine takes more tokens, and so tends to own more.").to_owned(),
         ),
@@ -81,7 +86,9 @@ fn share_finding(lab: &Lab, frame: &RangesFrame) -> Option<(Caption, Vec<Offer>)
     };
     let offer = match choice {
         TokenChoice::Even => Offer::UseRandomTokens(1),
-        TokenChoice::Random(..TokenChoice::MANY) => Offer::UseRandomTokens(TokenChoice::MANY),
+        TokenChoice::Random(..TokenChoice::MANY) if larger_machines.is_empty() => {
+            Offer::UseRandomTokens(TokenChoice::MANY)
+        }
         TokenChoice::Random(_) => Offer::StartTraffic,
     };
     Some((Caption::new(headline, detail), Vec::from_iter((!lab.workload().on).then_some(offer))))
