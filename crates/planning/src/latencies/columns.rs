@@ -121,6 +121,15 @@ pub(super) fn is_failure(header: &str, cell: &str) -> bool {
     }
 }
 
+/// Like [`is_failure`] for the label of a metric, whose name may have a prefix, as in `http_status`.
+pub(super) fn is_failure_label(label: &str, value: &str) -> bool {
+    let label = label.to_lowercase();
+    let mut names = ["success", "status", "result", "outcome", "status_code"].into_iter();
+    let name =
+        names.find(|name| label.strip_suffix(name).is_some_and(|prefix| prefix.ends_with('_')));
+    is_failure(name.unwrap_or(&label), value)
+}
+
 /// Whether a column with this header can mark an operation as failed.
 pub(super) fn has_outcomes(header: &str) -> bool {
     is_failure(header, "error") || is_failure(header, "false")
@@ -145,7 +154,7 @@ fn has_failure_word(status: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::is_failure;
+    use super::{is_failure, is_failure_label};
 
     #[test]
     fn failures_are_found_inside_a_status_and_in_columns_of_errors() {
@@ -157,5 +166,20 @@ mod tests {
         ] {
             assert!(!is_failure(header, good) && is_failure(header, bad), "{header} {bad}");
         }
+    }
+
+    #[test]
+    fn a_label_with_a_prefix_marks_failures_like_one_without() {
+        for (label, good, bad) in [
+            ("cassandra_success", "true", "false"),
+            ("query_status", "ok", "timeout"),
+            ("http_status", "200", "503"),
+            ("db_result", "success", "failure"),
+            ("rpc_outcome", "ok", "error"),
+            ("http_response_status_code", "404", "503"),
+        ] {
+            assert!(!is_failure_label(label, good) && is_failure_label(label, bad), "{label}");
+        }
+        assert!(!is_failure_label("status_page", "error"));
     }
 }

@@ -360,3 +360,13 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn a_table_with_box_characters_is_read_like_one_with_bars() {
+    let rows =
+        "| operation | p50 ms | p99 ms |\n+---+---+---+\n| read | 2 | 9 |\n| write | 3 | 12 |\n";
+    let plain = read_text(&format!("+---+---+---+\n{rows}")).expect("a table");
+    let boxed = rows.replace('|', "│").replace('-', "─").replace('+', "┼");
+    let boxed = read_text(&format!("┌───┬───┬───┐\n{boxed}└───┴───┴───┘\n")).expect("a table");
+    assert_eq!(format!("{boxed:?}"), format!("{plain:?}"));
+}

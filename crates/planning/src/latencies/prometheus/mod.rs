@@ -185,7 +185,7 @@ impl<'a> Candidate<'a> {
     }
 
     fn measures_failures(&self) -> bool {
-        self.labels.iter().any(|(label, value)| columns::is_failure(label, value))
+        self.labels.iter().any(|(label, value)| columns::is_failure_label(label, value))
     }
 
     fn measures_latency(&self) -> bool {
@@ -342,7 +342,7 @@ fn describe_left_out(left_out: &Candidate<'_>, used: &[Candidate<'_>]) -> String
     let is_significant = |(label, value): &&(String, String)| {
         label == SCYLLA_SCHEDULING_LABEL
             || OPERATION_LABELS.contains(&&**label)
-            || columns::is_failure(label, value)
+            || columns::is_failure_label(label, value)
     };
     let distinguishing_labels = left_out
         .labels

@@ -5,6 +5,8 @@ mod number;
 mod remark;
 mod separator;
 
+use std::borrow::Cow;
+
 use csv::{ReaderBuilder, StringRecord};
 use ringside_lab::format::shortened;
 
@@ -64,10 +66,26 @@ pub(super) struct SheetHeader {
     pub(super) rows_before_data: usize,
 }
 
+/// Returns the first `max_lines` lines of a text with `|` and `-` in place of box-drawing characters, if it begins with any.
+fn with_ascii_borders(text: &str, max_lines: usize) -> Cow<'_, str> {
+    let is_box_drawing = |character| ('─'..='╿').contains(&character);
+    if !text.lines().take(HEADER_SEARCH_ROWS).any(|line| line.contains(is_box_drawing)) {
+        return text.into();
+    }
+    let characters = text.split_inclusive('\n').take(max_lines).flat_map(str::chars);
+    let to_ascii = |character| match character {
+        '│' | '┃' | '║' | '┆' | '┊' => '|',
+        _ if is_box_drawing(character) => '-',
+        _ => character,
+    };
+    characters.map(to_ascii).collect()
+}
+
 impl Sheet {
     /// Makes a sheet from the first `max_lines` lines of a text. Cells may be separated by commas, semicolons, tabs,
     /// `|` or spaces.
     pub(super) fn new(text: &str, max_lines: usize) -> Self {
+        let text = with_ascii_borders(text, max_lines);
         let mut content_lines = (1..)
             .zip(text.lines())
             .take(max_lines)
