@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use anyhow::{Result, bail};
 use clap::Args;
-use ringside_lab::answers::answers_of;
+use ringside_lab::answers::Recorder;
 use ringside_lab::format::capitalised;
 use ringside_lab::scenario::Event;
 use ringside_lab::story::{TimedStory, View};
@@ -130,20 +130,25 @@ fn tell_without_story(
 ) -> Result<ExitCode> {
     // Each entry has a virtual time, a caption, and the key if the entry is a request.
     let mut entries: Vec<(Instant, String, Option<String>)> = Vec::new();
-    for Event { at, command } in &scenario.events {
-        // Skip requests and their retries, because the next loop describes requests together with their answers. Also
-        // skip the commands that only show state.
-        if command.request().is_none()
-            && !matches!(command, Command::Retry(_) | Command::Show(_) | Command::ShowClocks(_))
-        {
-            entries.push((
-                Instant::ZERO + *at,
-                format!("{}.", capitalised(&command.describe())),
-                None,
-            ));
-        }
+    let (recorder, lab) =
+        Recorder::of_whole_run(scenario.clone()).map_err(|error| source.locate_error(&error))?;
+    let reports = recorder.reports(&lab);
+    let lines = scenario.example.as_ref().map_or_default(|example| example.lines.as_slice());
+    for (index, Event { at, command }) in scenario.events.iter().enumerate() {
+        let caption = match (command, lines.get(index..index + 2)) {
+            // The next loop describes requests together with their answers.
+            (Command::Retry(_) | Command::Show(_) | Command::ShowClocks(_), _) => None,
+            _ if command.request().is_some() => None,
+            // Nobody has typed this heal: its line is a partition that replaces another one.
+            (Command::Heal, Some([line, next])) if line == next => {
+                let remark = reports.iter().find(|report| report.line == *line);
+                remark.map(|report| printable(&report.reason))
+            }
+            _ => Some(format!("{}.", capitalised(&command.describe()))),
+        };
+        entries.extend(caption.map(|caption| (Instant::ZERO + *at, caption, None)));
     }
-    for answer in answers_of(scenario.clone()).map_err(|error| source.locate_error(&error))? {
+    for answer in recorder.answers(&lab) {
         let caption = format!("{} {}", answer.sentence(), answer.reason);
         entries.push((answer.at, printable(caption.trim_end()), Some(answer.key)));
     }

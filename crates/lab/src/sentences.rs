@@ -188,7 +188,7 @@ pub(crate) fn missing_votes(
 }
 
 /// Groups nodes by their causes, in the order in which the causes first occur.
-pub(super) fn group_by_cause<Cause: PartialEq>(
+pub(crate) fn group_by_cause<Cause: PartialEq>(
     causes: impl Iterator<Item = (NodeId, Cause)>,
 ) -> Vec<(Cause, Vec<NodeId>)> {
     let mut groups: Vec<(Cause, Vec<NodeId>)> = Vec::new();

@@ -212,7 +212,15 @@ impl Claims<'_> {
         .into_iter()
         .find_map(|form| parts(text, form))
         {
-            are_nodes(nodes) && status == Status::Failed
+            are_nodes(nodes)
+                && (status == Status::Failed || self.answer.reason.contains("did not answer"))
+        } else if let Some([nodes, others]) =
+            parts(text, "* did not answer, so the answer came from *")
+        {
+            self.lines[self.line() as usize - 1].ends_with(&format!("from {nodes}"))
+                && !items(others).contains(&nodes)
+        } else if let Some([who, _]) = parts(text, "To put * on that side, type *") {
+            who == self.person(self.answer) && self.has_earlier_line("partition A B | C D")
         } else if let Some([nodes, _]) = parts(text, "* replied, but *") {
             are_nodes(nodes) && status == Status::Failed
         } else if let Some([nodes, _]) = parts(text, "* ha* stored it anyway") {

@@ -198,3 +198,39 @@ fn a_reason_names_the_disk_the_key_and_the_node_that_mattered() {
     let sentences = format!("{:?}", reports.last().expect("a report"));
     assert!(sentences.contains("The hint for C (key x) was lost"), "{sentences}");
 }
+
+#[test]
+fn a_read_from_a_replica_that_it_cannot_reach_says_so_and_why() {
+    let read_after = |lines| last(&format!("R=1 W=1 / x = old / {lines} / Ben reads x from C"));
+    for (lines, reason) in [
+        (
+            "partition A B | C",
+            "A partition kept it from reaching C. To put Ben on that side, type “partition others | C Ben”.",
+        ),
+        ("crash C", "C was down."),
+        ("with sloppy quorum / crash C", "The coordinator suspected C, and sent no request there."),
+    ] {
+        let answer = read_after(lines);
+        assert!(answer.contains("C did not answer, so the answer came from "), "{answer}");
+        assert!(answer.contains(reason), "{answer}");
+    }
+    assert!(!read_after("partition others | C Ben").contains("did not answer"));
+}
+
+#[test]
+fn isolate_adds_a_side_and_partition_says_whom_it_reconnects() {
+    assert!(
+        last("x = old / B is disconnected / C is cut off / Ann writes x = new")
+            .starts_with("failed")
+    );
+    let each_alone =
+        "R=1 W=1 / x = 0 / isolate A / isolate B / isolate C / Ann writes x = 1 via A / show x";
+    assert!(last(each_alone).starts_with("A: 1; B: 0; C: 0"));
+
+    let reasons = |second| all_reasons(&format!("x = 0 / isolate B / {second} / Ann reads x"));
+    let replaced = reasons("partition others | C");
+    assert!(replaced.contains("B is reconnected with A, Ann."), "{replaced}");
+    for line in ["partition A | B | C", "isolate C", "heal / isolate C"] {
+        assert!(!reasons(line).contains("reconnected"), "{line}");
+    }
+}

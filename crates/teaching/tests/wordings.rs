@@ -1,6 +1,8 @@
 //! Everyday wordings, and answers that a line expects.
 
-use ringside_teaching::example::{Script, TextKind, TextbookHistory, statement_without_answer};
+use ringside_teaching::example::{
+    Script, TextKind, TextbookHistory, statement_without_answer, with_stored_partitions,
+};
 
 use crate::examples::{answers_in, compile};
 
@@ -22,7 +24,10 @@ fn an_everyday_wording_is_the_same_run_as_the_form_of_the_manual() {
         ("compare the Merkle trees of A and C", "sync A C"),
         ("forget node C", "leave C"),
         ("C is partitioned from A and B", "partition A B | C"),
-        ("isolate C", "partition others | C"),
+        ("B is disconnected", "isolate B"),
+        ("isolate node C from the rest", "isolate C"),
+        ("partition C", "partition others | C"),
+        ("the network recovers", "heal"),
         ("partition {A, B} {C}", "partition A B | C"),
         ("heal the partition", "heal"),
         ("A's clock is 5 seconds fast", "clock A +5 seconds"),
@@ -74,7 +79,7 @@ fn a_wording_with_two_meanings_is_refused_with_both() {
     for (typed, meanings) in [
         ("Ann reads x at A", "“Ann reads x via A” or “Ann reads x from A”"),
         ("Ann writes x = 1 at node A", "“Ann writes x = 1 via A” or “Ann writes x = 1, only to A”"),
-        ("B is unreachable", "“crash B” or “partition others | B”"),
+        ("B is unreachable", "“crash B” or “isolate B”"),
         ("remove C", "“leave C” or “Ann deletes C”"),
     ] {
         let error = compile(typed).expect_err(typed);
@@ -202,4 +207,30 @@ fn a_history_takes_other_notations_and_words_for_nil() {
         assert_eq!(history(text), plain, "{text}");
     }
     assert_ne!(history("A: W(r)none\nB: R(r)none"), history("A: W(r)none\nB: R(r)NIL"));
+}
+
+#[test]
+fn a_stored_run_in_which_isolate_replaced_a_partition_keeps_that_meaning() {
+    let mut stored = compile("isolate B\npartition others | C\nheal\nisolate A").expect("valid");
+    let text = "isolate B\nC is disconnected # now\nheal\nisolate A";
+    text.clone_into(&mut stored.example.as_mut().expect("an example").text);
+    let kept = with_stored_partitions(&stored);
+    assert_eq!(kept, "isolate B\npartition others | C # now\nheal\nisolate A");
+    assert_eq!(compile(&kept).expect("valid").events, stored.events);
+}
+
+#[test]
+fn advice_is_about_the_real_mistake() {
+    let error = compile("nodes A at 5, B at 20, A at 45").expect_err("A is listed twice");
+    assert!(error.to_string().contains("nodes A at 5 and 45"), "{error}");
+
+    let history = "P1:\n  W(x)1\n  W(y)1\nP2:\n  R(y)1\n  R(x)0";
+    assert_eq!(TextKind::of(history), TextKind::History);
+    let error = TextbookHistory::parse(history).expect_err("the operations have no process");
+    assert!(error.reason.contains("has all operations of that process"), "{error}");
+
+    let warnings = |text| Script::parse(text).expect("valid").warnings();
+    let found = format!("{:?}", warnings("nodes A B C\nA = 10\nshow k"));
+    assert!(found.contains("“nodes A at 10”"), "{found}");
+    assert_eq!(warnings("nodes A B C\nA = 10\nAnn reads A"), []);
 }

@@ -2,11 +2,12 @@
 
 use ringside_language::{count, text};
 use ringside_sim::{Endpoint, Entry, EntryKind, Loss, MessageKind, Outcome};
-use ringside_store::{Response, UnavailableReason};
+use ringside_store::{Event, NodeId, Response, UnavailableReason};
 
 use super::record::RecordedRequest;
-use crate::analysis::votes;
-use crate::format::{capitalised, client_name, list};
+use crate::analysis::votes::{self, MissingVote};
+use crate::format::{capitalised, client_name, joined, list};
+use crate::scenario::DetailedRequest;
 use crate::sentences::{missing_votes, sloppy_quorum};
 
 /// Explains how a request ended. An ordinary success needs no sentence.
@@ -60,6 +61,46 @@ pub(super) fn of_outcome(request: &RecordedRequest) -> Vec<String> {
             "{nodes} has stored it anyway.",
             "{nodes} have stored it anyway.",
             nodes = list(&stored)
+        ));
+    }
+    sentences
+}
+
+/// Explains a successful read that a replica of its clause `from` did not answer.
+pub(super) fn of_silent_replicas(
+    request: &RecordedRequest,
+    asked: &DetailedRequest,
+) -> Vec<String> {
+    let entries: Vec<&Entry> = request.entries.iter().collect();
+    let mut missing = votes::missing_votes(&entries);
+    missing.retain(|(node, cause)| {
+        asked.from.contains(node) && matches!(cause, MissingVote::LostRequest(_))
+    });
+    let is_asked = |node: &&NodeId| {
+        entries.iter().any(|entry| {
+            matches!(&entry.kind, EntryKind::Node { event: Event::Coordinating { asked, .. }, .. } if asked.contains(node))
+        })
+    };
+    let skipped = asked.from.iter().filter(|node| !is_asked(node));
+    missing.extend(skipped.map(|node| (*node, MissingVote::Suspected)));
+    if missing.is_empty() {
+        return Vec::new();
+    }
+    let silent: Vec<NodeId> = missing.iter().map(|(node, _)| *node).collect();
+    let mut sentences = vec![count!(
+        silent.len() as u64,
+        "{nodes} did not answer, so the answer came from {others}.",
+        "{nodes} did not answer, so the answer came from {others}.",
+        nodes = list(&silent),
+        others = list(&request.frame().voters())
+    )];
+    sentences.extend(missing_votes(&missing, false, list));
+    let is_cut_off = missing.iter().all(|(_, cause)| *cause == MissingVote::LostRequest(Loss::Cut));
+    if is_cut_off && asked.through.is_none() {
+        sentences.push(text!(
+            "To put {who} on that side, type “partition others | {nodes} {who}”.",
+            who = asked.person.node(),
+            nodes = joined(&silent).replace(',', "")
         ));
     }
     sentences

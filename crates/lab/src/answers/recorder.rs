@@ -258,6 +258,10 @@ impl Recorder {
         // First explain a failure or a missing reply, if there was one.
         let mut sentences = reasons::of_outcome(request);
         if let Some(result) = record.read_result() {
+            let event = request.event_index.map(|index| &lab.scenario().events[index]);
+            if let Some(Command::Request(asked)) = event.map(|event| &event.command) {
+                sentences.extend(reasons::of_silent_replicas(request, asked));
+            }
             let entries = request.entries.iter().collect();
             let explainer = ReadExplainer { recorder: self, analysis, result, entries };
             sentences.extend(if key.data_type().is_some() {

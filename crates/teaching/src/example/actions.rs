@@ -116,7 +116,12 @@ impl<'script> ActionRunner<'script> {
         let node_count = scheduler.lab.cluster().nodes().count();
         let resolve_node = |name: &Token| cast.node(line, name, node_count);
         let (command, sentence) = match &parsed.statement {
-            Statement::Partition(sides) => return self.start_partition(scheduler, line, sides),
+            Statement::Partition { sides, is_added } => {
+                if !is_added && !scheduler.lab.cluster().cuts().is_empty() {
+                    scheduler.command(Command::Heal)?;
+                }
+                return self.start_partition(scheduler, line, sides);
+            }
             Statement::Heal => (Command::Heal, text!("The network is healed.").to_owned()),
             Statement::Fault(fault, names) => {
                 let sentences = names
@@ -281,7 +286,7 @@ impl<'script> ActionRunner<'script> {
         })))
     }
 
-    /// Replaces any current partition with a new partition into `sides`. Unlisted nodes and people join the first side.
+    /// Cuts the links between `sides`. Unlisted nodes and people join the first side.
     fn start_partition(
         &self,
         scheduler: &mut Scheduler<'_>,
@@ -313,9 +318,6 @@ impl<'script> ActionRunner<'script> {
                 [node_sides.iter().find(|(other, _)| *other == node).map_or(0, |(_, side)| *side)]
             .push(node);
         }
-        if !scheduler.lab.cluster().cuts().is_empty() {
-            scheduler.command(Command::Heal)?;
-        }
         // Each `Partition` command cuts one side off from all other nodes, so one side needs no command of its own.
         // Skip the side with the most cluster nodes (hidden nodes do not count). That side may have all cluster nodes,
         // and a command that names all of them would be refused.
@@ -329,7 +331,16 @@ impl<'script> ActionRunner<'script> {
         {
             scheduler.command(Command::Partition(members.clone()))?;
         }
-        let lists: Vec<String> = side_members.iter().map(|members| first_few(members, 8)).collect();
+        // An earlier partition may divide these sides further.
+        let cuts = scheduler.lab.cluster().cuts();
+        let mut groups: Vec<Vec<NodeId>> = Vec::new();
+        for node in side_members.concat() {
+            match groups.iter_mut().find(|group| !cuts.contains(&(group[0], node))) {
+                Some(group) => group.push(node),
+                None => groups.push(vec![node]),
+            }
+        }
+        let lists: Vec<String> = groups.iter().map(|members| first_few(members, 8)).collect();
         Ok(text!("The network is partitioned: {sides}.", sides = lists.join(" | ")))
     }
 }
@@ -343,7 +354,7 @@ pub(super) fn wait_for_group(
     for parsed in group {
         match &parsed.statement {
             Statement::Wait(time) => scheduler.pass_time(*time)?,
-            Statement::Partition(_) | Statement::Heal | Statement::Fault(..) => {
+            Statement::Partition { .. } | Statement::Heal | Statement::Fault(..) => {
                 scheduler.wait_for_detectors(nodes_and_people(&scheduler.lab))?;
             }
             Statement::Join(_) | Statement::Leave(_) => {

@@ -79,7 +79,10 @@ impl Cast {
                     name
                 }
                 Statement::Nodes(nodes) => {
-                    nodes.iter().try_for_each(|node| self.add_node(line, &node.name))?;
+                    for (index, node) in nodes.iter().enumerate() {
+                        check_positions_are_together(line, &nodes[..index], node)?;
+                        self.add_node(line, &node.name)?;
+                    }
                     continue;
                 }
                 Statement::QuorumSizes([Some(n), ..])
@@ -254,4 +257,20 @@ fn validate_name(line: &Line, name: &Token, max_length: usize) -> Result<(), Exa
             text!("A name is one word of up to {longest} characters.", longest = max_length);
         line.error_with_sample(name, reason)
     })
+}
+
+/// Refuses a line such as `nodes A at 5, B at 20, A at 45`, which lists tokens in the order of the ring.
+fn check_positions_are_together(
+    line: &Line,
+    earlier: &[NewNode],
+    node: &NewNode,
+) -> Result<(), ExampleError> {
+    let same = earlier.iter().find(|other| other.name.text == node.name.text);
+    let first = same.and_then(|same| same.positions.first());
+    let Some((first, second)) = first.zip(node.positions.first()) else { return Ok(()) };
+    Err(line.error(
+        &node.name,
+        text!("A node is listed once, with all its positions."),
+        format!("nodes {} at {} and {}", node.name.text, first.value, second.value),
+    ))
 }

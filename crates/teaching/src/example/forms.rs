@@ -13,13 +13,14 @@ use super::topics::{topic_error, topic_of};
 pub(super) const DEFAULT_SAMPLE: &str = "Ann writes x = v1";
 
 /// The keywords that begin a statement, each with a sample line for error messages.
-const KEYWORDS: [(&str, &str); 17] = [
+const KEYWORDS: [(&str, &str); 18] = [
     ("title", "title A quorum read"),
     ("format", "format 1"),
     ("nodes", "nodes A B C"),
     ("ring", "ring 64"),
     ("with", "with read repair"),
     ("partition", "partition A B | C"),
+    ("isolate", "isolate C"),
     ("heal", "heal"),
     ("crash", "crash C"),
     ("restart", "restart C"),

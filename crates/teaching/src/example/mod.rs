@@ -35,6 +35,7 @@ mod schedule;
 mod setup;
 mod starters;
 mod statement;
+mod stored_partitions;
 mod suggestion;
 mod topics;
 mod waits;
@@ -51,6 +52,7 @@ pub use narration::Narration;
 pub use puzzle::TypedPuzzle;
 pub use puzzle_lines::{PuzzleTexts, Reason};
 pub use starters::{STARTERS, Starter};
+pub use stored_partitions::with_stored_partitions;
 pub use write_order::with_stored_readings;
 
 use ringside_lab::Scenario;

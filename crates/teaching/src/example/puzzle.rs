@@ -109,11 +109,11 @@ fn check_statements(start: &[ParsedLine], requests: &[ParsedLine]) -> Result<(),
                 text!("A puzzle has an ordinary key, and no counter or set.").to_owned()
             }
             _ if index < setup_end => continue,
-            Statement::Partition(_) if index == setup_end && !parsed.is_meanwhile => continue,
+            Statement::Partition { .. } if index == setup_end && !parsed.is_meanwhile => continue,
             Statement::Clock(..) if index < start.len() => continue,
             Statement::Request(_) if index < start.len() + MAX_OPERATIONS => continue,
             Statement::Request(_) => text!("A puzzle can have up to {MAX_OPERATIONS} requests."),
-            Statement::Partition(_) => {
+            Statement::Partition { .. } => {
                 text!("A puzzle can have one partition, between the setup and the requests.")
                     .to_owned()
             }
@@ -172,7 +172,8 @@ fn check_cluster(
     {
         return Err(parsed.error(text!("A puzzle can have up to {MAX_NODES} nodes."), "nodes 5"));
     }
-    let has_partition = find(|statement| matches!(statement, Statement::Partition(_))).is_some();
+    let has_partition =
+        find(|statement| matches!(statement, Statement::Partition { .. })).is_some();
     if let Some(line) = &own.allow_line
         && own.faults.timeouts > 0
         && has_partition
@@ -274,7 +275,7 @@ fn coordinators(
 ) -> Result<Through, ExampleError> {
     let node_count = usize::from(cast.initial_node_count);
     let sides = start.iter().find_map(|parsed| match &parsed.statement {
-        Statement::Partition(sides) => Some(sides.as_slice()),
+        Statement::Partition { sides, .. } => Some(sides.as_slice()),
         _ => None,
     });
     let side_of = |name: &str| {
@@ -330,7 +331,7 @@ fn open_start(
         }
     }
     let has_partition =
-        lines.iter().any(|parsed| matches!(parsed.statement, Statement::Partition(_)));
+        lines.iter().any(|parsed| matches!(parsed.statement, Statement::Partition { .. }));
     Puzzle::stop_timers(&mut scenario, &skews_us, has_partition);
     let example = schedule::schedule(lines, cast, &scenario, "", Pace::Usual)?;
     let Ok(mut lab) = Lab::open(Scenario { example: None, ..example.scenario }) else {

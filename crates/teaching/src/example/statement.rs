@@ -89,8 +89,13 @@ pub(super) enum Statement {
     Request(Box<Request>),
     /// `Ann retries`
     Retry(Token),
-    /// `partition A B | C`, with one list of names for each side.
-    Partition(Vec<Vec<Token>>),
+    /// `partition A B | C` or `isolate C`
+    Partition {
+        /// The names on each side. `isolate` has an empty first side.
+        sides: Vec<Vec<Token>>,
+        /// Whether the present partition stays, as it does with `isolate`.
+        is_added: bool,
+    },
     /// `heal`
     Heal,
     /// `crash C`, `restart C` or `wipe C`
@@ -168,7 +173,7 @@ impl Statement {
                 let listed = [&request.from, &request.only_to, &request.lost_to, &request.late_to];
                 listed.into_iter().flatten().chain(&request.via).collect()
             }
-            Self::Partition(sides) => {
+            Self::Partition { sides, .. } => {
                 sides.iter().flatten().filter(|name| !name.is_any_keyword(OTHERS)).collect()
             }
             Self::KeyOnNodes { nodes, .. } | Self::Fault(_, nodes) | Self::Deliver(nodes) => {
@@ -372,8 +377,12 @@ fn parse_keyword_statement(
             if sides.len() == 1 {
                 return Err(cursor.error(text!("A partition needs a “|” between its sides.")));
             }
-            Statement::Partition(sides)
+            Statement::Partition { sides, is_added: false }
         }
+        "isolate" => Statement::Partition {
+            sides: vec![Vec::new(), cursor.take_node_names()?],
+            is_added: true,
+        },
         "heal" => Statement::Heal,
         "crash" => Statement::Fault(Fault::Crash, cursor.take_node_names()?),
         "restart" => Statement::Fault(Fault::Restart, cursor.take_node_names()?),

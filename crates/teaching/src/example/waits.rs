@@ -156,7 +156,10 @@ impl NodeCounts {
             Statement::Fault(Fault::Restart, names) => {
                 self.down = self.down.saturating_sub(names.len());
             }
-            Statement::Partition(sides) => self.separated = sides[1..].iter().map(Vec::len).sum(),
+            Statement::Partition { sides, is_added } => {
+                let earlier = if *is_added { self.separated } else { 0 };
+                self.separated = earlier + sides[1..].iter().map(Vec::len).sum::<usize>();
+            }
             Statement::Heal => self.separated = 0,
             _ => {}
         }

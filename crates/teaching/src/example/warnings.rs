@@ -37,7 +37,9 @@ pub(super) fn find(lines: &[ParsedLine], cast: &Cast) -> Vec<Warning> {
             Statement::Request(request) => about_person(&parsed.line, request)
                 .or_else(|| about_write(&parsed.line, request, cast, &uses)),
             Statement::StartingValue { key, value } => {
-                about_setting(&parsed.line, key, value, &uses).or_else(|| about_braces(&parsed.line, value, lines))
+                about_setting(&parsed.line, key, value, &uses)
+                    .or_else(|| about_node_as_key(&parsed.line, key, cast, &uses))
+                    .or_else(|| about_braces(&parsed.line, value, lines))
             }
             Statement::Show(key) | Statement::ShowClocks(key) => {
                 about_shown_key(&parsed.line, key, cast, &uses)
@@ -230,6 +232,16 @@ fn about_setting(line: &Line, key: &Token, value: &Token, uses: &KeyUses<'_>) ->
     let is_setting =
         key.is_any_keyword(SETTINGS) || (is_spelt_like_setting && key_use.write_count == 1);
     (is_setting && !key_use.is_read).then(|| line.warning(key, reason))
+}
+
+/// Warns about a line such as `A = 10`, which is probably meant as the position of node A.
+fn about_node_as_key(line: &Line, key: &Token, cast: &Cast, uses: &KeyUses<'_>) -> Option<Warning> {
+    let reason = text!(
+        "This word is read as a key, and not as the node. To place a node on the ring, type “nodes {node} at 10”.",
+        node = key.text
+    );
+    (cast.names.nodes.contains(&key.text) && !uses[&key.lowercase()].is_read)
+        .then(|| line.warning(key, reason))
 }
 
 /// Warns about a line such as `cart = {milk, eggs}`, unless the example goes on to write whole values.

@@ -42,7 +42,7 @@ pub(super) fn looks_like_diagram(text: &str) -> bool {
         let has_other_meaning = || is_example_line(line) || TextbookHistory::parse(line).is_ok();
         match parse_line(1, &clean(line)) {
             Ok(Some(DiagramLine::Process(_, events))) => {
-                has_process = has_process || !is_example_line(line);
+                has_process = has_process || (!events.is_empty() && !is_example_line(line));
                 let sends = events.into_iter().any(named_messages::sends_named_message);
                 has_relation = has_relation || (sends && !has_other_meaning());
             }

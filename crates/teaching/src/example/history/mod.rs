@@ -98,15 +98,17 @@ impl TextbookHistory {
     }
 
     /// Whether `text` looks like a textbook history: one of its first lines starts with a process name, a colon and an
-    /// operation, as in `P1: W(`, `P1: Wx1` or `P1: |--`, or starts with a bar.
+    /// operation, as in `P1: W(`, `P1: Wx1` or `P1: |--`, or starts with a bar, or is an operation below a name.
     /// Lines with a title or initial values do not count.
     pub fn looks_like_history(text: &str) -> bool {
         let beginning = normalized(&text.chars().take(MAX_EXAMPLE_BYTES).collect::<String>());
         let lines = beginning.lines().take(super::MAX_LINES).map(strip_decoration).filter(|line| {
             !line.is_empty() && strip_keyword(line, "title").or(initial_assignments(line)).is_none()
         });
+        let mut is_below_name = false;
         lines.take(MAX_LEADING_LINES).any(|line| {
-            if bars::is_unnamed(line) {
+            let follows_name = std::mem::replace(&mut is_below_name, line.ends_with(':'));
+            if bars::is_unnamed(line) || (follows_name && parse_start(line).is_some()) {
                 return true;
             }
             let Some((name, rest)) = line.split_once(':') else { return false };

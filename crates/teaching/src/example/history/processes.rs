@@ -101,7 +101,9 @@ impl<'text> ProcessLine<'text> {
 }
 
 fn missing_name_error(line_number: u32, line: &str) -> ExampleError {
-    let reason = text!("A line of a history begins with its process and a colon.");
+    let reason = text!(
+        "A line of a history begins with its process and a colon, and has all operations of that process."
+    );
     error(line_number, line, reason, "P1: W(x)a R(x)b")
 }
 

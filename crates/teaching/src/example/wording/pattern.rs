@@ -184,7 +184,10 @@ fn node_names(tokens: &[Token]) -> Option<String> {
             names.extend(inner.split([',', ' ']).filter(|name| !name.is_empty()));
         } else if token.is_any_keyword(NODE_WORDS) || (is_separator(token) && !names.is_empty()) {
             // These words name no node.
-        } else if token.kind == TokenKind::Word && is_name(token) {
+        } else if token.kind == TokenKind::Word
+            && is_name(token)
+            && !token.is_any_keyword("network")
+        {
             let owner = ["'s", "’s"].iter().find_map(|ending| token.text.strip_suffix(ending));
             names.push(owner.unwrap_or(&token.text));
         } else {

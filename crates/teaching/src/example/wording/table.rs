@@ -126,12 +126,13 @@ pub(super) const WORDINGS: &[(&str, &str)] = &[
     // Partitions.
     (
         "$nodes is/are/gets/get partitioned/cut_off/isolated/disconnected from_the_rest/from_the_others/from_everyone/away?",
-        "partition others | $nodes",
+        "isolate $nodes",
     ),
     (
-        "isolate/disconnect/cut_off/partition $node from_the_rest/from_the_others/from_everyone?",
-        "partition others | $node",
+        "isolate/disconnect/cut_off $node from_the_rest/from_the_others/from_everyone?",
+        "isolate $node",
     ),
+    ("partition $node from_the_rest/from_the_others/from_everyone?", "partition others | $node"),
     (
         "$nodes is/are/gets/get partitioned/cut_off/isolated/disconnected/separated from $others",
         "partition $others | $nodes",
@@ -259,7 +260,7 @@ pub(super) const WORDINGS: &[(&str, &str)] = &[
     ("$label removes $label2", "leave $label2 OR $label deletes $label2"),
     ("$name removes $key", "$name deletes $key OR $name removes $key from …"),
     ("remove $name", "leave $name OR Ann deletes $name"),
-    ("$node is/becomes unreachable/unavailable", "crash $node OR partition others | $node"),
+    ("$node is/becomes unreachable/unavailable", "crash $node OR isolate $node"),
     (
         "$node is/was lost/gone/stolen/destroyed for_good/forever/permanently?",
         "crash $node OR leave $node",

@@ -39,7 +39,8 @@ use ringside_lab::story::View;
 use ringside_lab::{Command, Lab, Scenario};
 use ringside_language::text;
 use ringside_teaching::example::{
-    ExampleError, STARTERS, Suggestion, normalized, text_only_scenario, with_stored_readings,
+    ExampleError, STARTERS, Suggestion, normalized, text_only_scenario, with_stored_partitions,
+    with_stored_readings,
 };
 
 use crate::environment::Deadline;
@@ -148,7 +149,7 @@ impl Editor {
         };
         // A link from an earlier version can have a write that fits both readings.
         let stored_writes = writes(&scenario);
-        let text = with_stored_readings(&example.text, &|key, value| {
+        let text = with_stored_readings(&with_stored_partitions(&scenario), &|key, value| {
             stored_writes.iter().any(|write| write.0.eq_ignore_ascii_case(key) && write.1 == value)
         });
         let parse = |care| ParsedText::parse(text.as_str().into(), text!("My example"), care);
