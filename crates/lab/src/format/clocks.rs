@@ -33,7 +33,7 @@ pub fn bracketed(clock: &dyn Display) -> String {
 
 /// Formats the reading of a wall clock: `4.742 s` within its first hour, and then `11:59:04.742`.
 pub fn timestamp(wall: Instant) -> String {
-    let ms = wall.as_us() / 1_000;
+    let ms = (wall.as_us() + 500) / 1_000;
     match ms / 3_600_000 {
         0 => moment(wall),
         hours => number(&format!(

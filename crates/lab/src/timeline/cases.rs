@@ -5,13 +5,14 @@ use ringside_staleness::oracle::KeyStatus;
 use ringside_store::{Event, Instant, Key, NodeId, Operation, RequestId};
 
 use super::{Mark, MarkKind, Timeline};
+use crate::analysis::fault_history::faults_at;
 use crate::frame::FULL_TURN;
 use crate::observers::Anomaly;
 use crate::observers::OperationRecord;
 use crate::views::staleness::key_history::status_of;
 use crate::views::versions::lineage;
 
-/// The number of conflicts among which a simple one is sought.
+/// The number of read conflicts, and of unread ones, among which a simple one is sought.
 const CONFLICT_CANDIDATES: usize = 20;
 /// The number of keys that each snapshot may search for a conflict.
 const QUICKLY_SEARCHED_KEYS: usize = 1_000;
@@ -162,23 +163,31 @@ impl Timeline {
         lag.unwrap_or(u64::MAX)
     }
 
-    /// Prefers a key with two siblings, whose clocks are the easiest to compare.
+    /// Prefers a key that was written on two sides of a partition, and then one with two siblings, whose clocks are the
+    /// easiest to compare.
     fn find_conflict(&self, among: Among) -> Option<Case> {
         let read = self.recent_cases(CaseKind::Conflict, among).map(|record| &record.key);
         let statuses = self.lab.checker.metrics.key_statuses().filter(|_| among == Among::All);
         let unread = statuses.filter(KeyStatus::has_siblings).map(|status| status.key());
         let mut keys: Vec<&Key> = Vec::new();
-        for key in read.chain(unread) {
+        for key in read {
             if keys.len() == CONFLICT_CANDIDATES {
                 break;
             } else if !keys.contains(&key) {
                 keys.push(key);
             }
         }
-        let key = keys.into_iter().min_by_key(|key| {
+        let key = keys.into_iter().chain(unread.take(CONFLICT_CANDIDATES)).min_by_key(|key| {
             let lineage = lineage(&self.lab, key.name());
-            let lacks_writer = |index: &usize| lineage.versions[*index].writer.is_none();
-            (lineage.current.len(), lineage.current.iter().any(lacks_writer))
+            let writer = |index: &usize| lineage.versions[*index].writer.as_ref();
+            let writers: Vec<_> = lineage.current.iter().filter_map(writer).collect();
+            let crosses_partition = writers.iter().any(|one| {
+                let faults = faults_at(&self.lab, one.at);
+                faults.cuts().any(|(from, to)| {
+                    from == one.node && writers.iter().any(|other| other.node == to)
+                })
+            });
+            (!crosses_partition, lineage.current.len(), writers.len() < lineage.current.len())
         })?;
         Some(Case { key: key.name().to_owned(), request: None })
     }

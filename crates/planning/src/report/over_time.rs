@@ -2,8 +2,8 @@
 //!
 //! A run's measurements are recorded in up to 600 consecutive time *windows*. This module merges the windows into
 //! *intervals* whose length is the same for all runs, so that the lines are smooth and two runs can be compared. The
-//! share of stale reads is computed over all reads of an interval. For each other quantity, an interval has the highest
-//! value of its windows.
+//! share of stale reads is computed over all reads of an interval. The staleness age is the highest of its windows, and
+//! the hints and the backlog are those at its end.
 
 use ringside_staleness::Window;
 
@@ -54,14 +54,14 @@ const QUANTITIES: [Quantity; 4] = [
     Quantity {
         title: "Staleness age over time",
         name: "staleness age",
-        value_of: |windows| highest(windows, |window| window.age_ms.max),
+        value_of: |windows| windows.iter().filter_map(|window| window.age_ms.max).reduce(f64::max),
         make_axis: |max| Axis::linear_ms("age of the stalest read", max),
         format: |ms| format_time(Some(ms)),
     },
     Quantity {
         title: "Hints over time",
         name: "hints",
-        value_of: |windows| highest(windows, |window| Some(window.hints as f64)),
+        value_of: |windows| windows.last().map(|window| window.hints as f64),
         make_axis: |max| Axis::counts("hints that nodes keep for others", max),
         format: |count| thousands(count as u64),
     },
@@ -69,15 +69,11 @@ const QUANTITIES: [Quantity; 4] = [
         title: "Repair backlog over time",
         name: "stale replicas",
         // `debt` is the size of the repair backlog.
-        value_of: |windows| highest(windows, |window| Some(window.debt as f64)),
+        value_of: |windows| windows.last().map(|window| window.debt as f64),
         make_axis: |max| Axis::counts("replicas that lack an acknowledged write", max),
         format: |count| thousands(count as u64),
     },
 ];
-
-fn highest(windows: &[Window], value_of: fn(&Window) -> Option<f64>) -> Option<f64> {
-    windows.iter().filter_map(value_of).reduce(f64::max)
-}
 
 /// Returns the section with a chart for each quantity, and a table of the same data. A quantity that is always zero
 /// gets no chart, and is only mentioned in a sentence.
@@ -100,6 +96,11 @@ pub(super) fn blocks(runs: &[ReportedRun<'_>]) -> Vec<Block> {
     }
     if end_ms > 0.0 {
         blocks.push(Block::Table(table(runs, &windows_by_run, end_ms)));
+        blocks.push(Block::Text(
+            "Each row covers the time since the row above. The staleness age is the highest of that time, and the hints and \
+             stale replicas are those at its end."
+                .to_owned(),
+        ));
     }
     blocks
 }

@@ -1,7 +1,7 @@
 //! The report's sections "Settings" and "Events". They list each run's settings, and events such as crashes and
 //! partitions. If the report compares two runs, "Settings" also lists how the two scenarios differ.
 
-use ringside_sim::EntryKind;
+use ringside_sim::{EntryKind, Intervention};
 use ringside_store::Levels;
 use serde_json::Value;
 
@@ -230,11 +230,18 @@ fn format_value(value: &Value) -> String {
 /// Returns a row with the time and a description for each intervention in a run, such as a crash or a partition. Client
 /// requests are not included.
 fn event_rows(run: &ReportedRun<'_>) -> Vec<Vec<String>> {
-    let event_row = |entry: &ringside_sim::Entry| match &entry.kind {
-        EntryKind::Intervention(intervention) => {
-            Some(vec![moment(entry.at), capitalised(&describe_intervention(intervention))])
+    let mut has_traffic = run.lab.scenario().workload.on;
+    let mut rows = Vec::new();
+    for entry in run.lab.interventions() {
+        let EntryKind::Intervention(intervention) = &entry.kind else { continue };
+        // A change of the traffic's settings has no effect while it stays off.
+        if let Intervention::Load(workload) = intervention
+            && !std::mem::replace(&mut has_traffic, workload.is_some())
+            && !has_traffic
+        {
+            continue;
         }
-        _ => None,
-    };
-    run.lab.interventions().filter_map(event_row).collect()
+        rows.push(vec![moment(entry.at), capitalised(&describe_intervention(intervention))]);
+    }
+    rows
 }

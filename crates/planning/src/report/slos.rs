@@ -81,7 +81,11 @@ fn target_rows(run: &ReportedRun<'_>) -> Vec<Vec<String>> {
             indicator_name(indicator),
             indicator_value(indicator, status.objective.target),
             status.value.map_or_else(nothing, |value| indicator_value(indicator, value)),
-            status.budget_left.map_or_else(nothing, |left| percent((left * 100.0).round() / 100.0)),
+            match status.budget_left.filter(|_| !status.has_few_events()) {
+                None => nothing(),
+                Some(..0.0) => "exceeded".to_owned(),
+                Some(left) => percent((left * 100.0).round() / 100.0),
+            },
             standing_name(status.standing()).to_owned(),
         ]
     };

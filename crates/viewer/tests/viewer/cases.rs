@@ -2,6 +2,7 @@
 
 use ringside_lab::settings::Order;
 use ringside_lab::timeline::{Among, CaseKind};
+use ringside_lab::views::versions::lineage;
 use ringside_lab::{Command, NodeId, Operation};
 use ringside_test_size::large_size;
 use ringside_viewer::LayoutMessage;
@@ -18,6 +19,7 @@ use ringside_viewer::{Message, ViewFrame};
 
 use crate::all_keys::{census, under_traffic, watch};
 use crate::harness::{A, Browser, D, Tab, assert_says};
+use crate::pictures::scene_texts;
 use crate::random_user::every_view_caption_agrees_with_its_picture;
 
 const FAILED: Offer = Offer::Show(CaseKind::FailedRequest);
@@ -402,4 +404,30 @@ fn the_browsers_back_button_closes_a_case() {
         assert!(tab.model().layout.shows_all_keys());
         assert_eq!(tab.moment(), moment);
     }
+}
+
+#[test]
+fn in_a_partition_the_shown_conflict_was_written_on_both_sides() {
+    for seed in 1..=3 {
+        let mut tab = under_traffic(seed, 1, 1);
+        tab.send(CaseMessage::ShareKeys);
+        tab.play_for_ms(3_000);
+        tab.click_partition();
+        tab.play_for_ms(2_000);
+        let case = tab.viewer.timeline().find_case(CaseKind::Conflict, Among::All);
+        let lab = tab.viewer.lab();
+        let lineage = lineage(lab, &case.expect("a conflict").key);
+        let writers =
+            lineage.current.iter().filter_map(|index| lineage.versions[*index].writer.as_ref());
+        let has_writer =
+            |side: &Vec<NodeId>| writers.clone().any(|writer| side.contains(&writer.node));
+        assert!(lab.sides().iter().all(has_writer), "seed {seed}: {lineage:?}");
+    }
+}
+
+#[test]
+fn a_card_with_stale_reads_names_its_period() {
+    let mut tab = under_traffic(1, 1, 1);
+    tab.play_for_ms(8_000);
+    assert_says(scene_texts(&tab.scene()).join(" "), "the last 3 s");
 }

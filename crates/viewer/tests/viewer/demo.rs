@@ -169,7 +169,7 @@ fn make_and_merge_a_conflict(tab: &mut Tab) {
     take(tab, Offer::WriteAsBen)
         .assert_read(&[&format!("Ben writes {bens}."), "Ben’s write succeeds after"]);
     take(tab, Offer::Heal).assert_read(&["conflicting versions"]);
-    take(tab, Offer::Read).assert_read(&["and misses its sibling"]);
+    take(tab, Offer::Read).assert_read(&["The read misses Ann’s own write"]);
     take(tab, Offer::ChangeR(1, 3));
     take(tab, Offer::Read)
         .assert_read(&["The read gets siblings", &format!("Each writer replaced {parent}")]);
@@ -231,7 +231,7 @@ fn a_read_from_the_restarted_replica_is_stale_and_repairs_it() {
         take(&mut tab, Offer::Restart(node)).assert_read(&[&format!("{node} is stale")]);
         let seen = take(&mut tab, Offer::ReadFrom(node));
         let repaired = format!("Read repair has updated {node}, which now has yellow.");
-        seen.assert_read(&["The read gets blue, a stale value.", "Read repair: ", &repaired]);
+        seen.assert_read(&["own write, and gets blue, a stale value.", "Read repair: ", &repaired]);
         seen.assert_flew("yellow", node);
     }
 }

@@ -189,7 +189,7 @@ fn what_does_a_delete_do_and_can_the_value_come_back() {
     assert_says(tab.caption(), "leaves a tombstone");
     tab.send(Command::Restart(A));
     tab.read_at(A);
-    assert_says(tab.caption(), "The read gets blue, a stale value.");
+    assert_says(tab.caption(), "The read misses Ann’s own write, and gets blue, a stale value.");
 }
 
 #[test]

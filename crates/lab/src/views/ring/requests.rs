@@ -19,7 +19,8 @@ use super::{HolderFrame, sloppy_obstacle};
 use crate::analysis::{AcknowledgedWrite, OperationAnalysis, Unconfirmed};
 use crate::format::short_key;
 use crate::format::{
-    Person, capitalised, failed_write_rule, short_value, timestamp, update_clause, wait,
+    Person, capitalised, client_name, failed_write_rule, short_value, timestamp, update_clause,
+    wait,
 };
 use crate::frame::{OperationFrame, Vote};
 use crate::lab::Lab;
@@ -326,32 +327,64 @@ impl OperationContext<'_> {
         let result = self.analysis.operation.read_result().filter(|result| result.is_live());
         let value = result.map_or_else(|| text!("nothing").to_owned(), list_sibling_values);
         let value_count = result.map_or(0, Siblings::len);
-        let voters = &self.analysis.voters;
-        let nodes = list_nodes(voters);
         // `data_type` is `Some` only for a counter or a set.
         if lab.key(&self.operation.key).data_type().is_some() {
-            return self.crdt_read_caption(&value, voters);
+            return self.crdt_read_caption(&value, &self.analysis.voters);
         }
+        let mut caption = self.value_read_caption(lab, &value, value_count);
+        if self.misses_own_write() {
+            let client = self.analysis.operation.client();
+            let write = match client.person() {
+                Some(_) => text!("{who}’s own write", who = client_name(client)),
+                None => text!("its client’s own write").to_owned(),
+            };
+            caption.headline = if self.analysis.is_stale() && value_count == 1 {
+                text!("The read misses {write}, and gets {value}, a stale value.")
+            } else {
+                text!("The read misses {write}, and gets {value}.")
+            };
+        }
+        caption
+    }
+
+    /// Whether the read lacks an acknowledged write of its own client.
+    fn misses_own_write(&self) -> bool {
+        let client = self.analysis.operation.client();
+        self.missed_writes().iter().any(|write| write.record.client() == client)
+            || self.analysis.anomalies.contains(&Anomaly::MissedOwnWrite)
+    }
+
+    /// Returns the caption for a read of an ordinary key. `value` lists the returned values, and `value_count` is their
+    /// number.
+    fn value_read_caption(&self, lab: &Lab, value: &str, value_count: usize) -> Caption {
+        let nodes = list_nodes(&self.analysis.voters);
         let missed = self.missed_writes();
         let is_sibling = |write: &AcknowledgedWrite<'_>| {
             write.version.value.is_some() && self.analysis.is_sibling_of_result(*write)
         };
         if !missed.is_empty() && missed.iter().all(is_sibling) {
+            let number = missed.len() as u64;
+            let missed = list_values(missed.iter().map(|write| version_name(write.version)));
             let headline = count!(
-                missed.len() as u64,
+                number,
                 "The read gets {value}, and misses its sibling {missed}.",
-                "The read gets {value}, and misses its siblings {missed}.",
-                missed = list_values(missed.iter().map(|write| version_name(write.version)))
+                "The read gets {value}, and misses its siblings {missed}."
             );
             let detail = if self.analysis.is_stale() {
                 text!("The answer came from {nodes}.")
+            } else if self.misses_own_write() {
+                count!(
+                    number,
+                    "Only a missed later write makes a read stale, and {missed} is a sibling.",
+                    "Only a missed later write makes a read stale, and {missed} are siblings."
+                )
             } else {
                 text!("It missed no later write, so it counts as fresh.").to_owned()
             };
             return Caption { headline, detail };
         }
         if self.analysis.is_stale() {
-            return self.stale_read_caption(lab, &value, value_count, missed.last().copied());
+            return self.stale_read_caption(lab, value, value_count, missed.last().copied());
         }
         if value_count > 1 {
             let has_cause = self.analysis.parent_value().is_some()
@@ -379,7 +412,7 @@ impl OperationContext<'_> {
                 format!("{}.", failed_write_rule()),
             );
         }
-        self.fresh_read_caption(&value)
+        self.fresh_read_caption(value)
     }
 
     /// Returns the caption for a read that has missed no acknowledged write, and has found no siblings.

@@ -136,7 +136,9 @@ pub fn changes(lab: &Lab) -> Vec<ClusterChange> {
             }
             Intervention::Load(new) => {
                 let old = std::mem::replace(&mut workload, new.clone());
-                changes.extend(traffic_changes(at, old.as_ref(), new.as_ref()));
+                if old.is_some() || new.is_some() {
+                    changes.extend(traffic_changes(at, old.as_ref(), new.as_ref()));
+                }
             }
             Intervention::Settings(new) => {
                 // Backwards, a switch comes before the settings that it needs.

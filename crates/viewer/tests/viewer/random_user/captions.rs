@@ -194,6 +194,9 @@ impl Claims<'_> {
             outcome.ok && operation.operation.is_update() && self.held(node) != Some(&[])
         } else if text == "The write was confirmed, and is lost." {
             has(|anomaly| matches!(anomaly, Anomaly::Lost { .. }))
+        } else if let Some([_, value]) = parts(text, "The read misses * own write, and gets *.") {
+            gets(value.trim_suffix(", a stale value"))
+                && (is_stale || !value.ends_with("stale value"))
         } else if let Some([value]) = parts(text, "The read gets *, a stale value.")
             .or(parts(text, "The read gets *, and misses a write."))
         {

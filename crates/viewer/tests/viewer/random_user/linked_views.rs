@@ -97,7 +97,7 @@ fn the_caption_states_the_outcome(model: &ViewModel, lab: &Lab) {
     }
     let words: &[&str] = match request.operation {
         _ if !outcome.ok => &["fails", "gets no answer"],
-        Operation::Get => &["The read gets"],
+        Operation::Get => &["The read gets", "own write, and gets"],
         _ => &["succeeds", "has applied", "was confirmed"],
     };
     assert!(

@@ -317,7 +317,9 @@ impl Claims<'_> {
                 });
                 names_voters(nodes, operation)
                     && names_nodes(newer, with_result.map(|replica| replica.node))
-            } else if text == "It missed no later write, so it counts as fresh." {
+            } else if text == "It missed no later write, so it counts as fresh."
+                || text.starts_with("Only a missed later write makes a read stale")
+            {
                 !is_stale
             } else if let Some([_, later, _, earlier]) =
                 parts(text, "By their timestamps, * (*) beats * (*).")

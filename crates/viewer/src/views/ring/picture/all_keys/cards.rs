@@ -163,7 +163,14 @@ impl AllKeysPicture<'_> {
     /// Draws the name of a card's clients on the tint of their side. Returns the name with the side's nodes.
     fn draw_title(&mut self, clients: Clients, area: Rect) -> String {
         let forms = match clients {
-            Clients::All => vec![text!("What clients get").to_owned()],
+            // The caption has the shares of the whole phase.
+            Clients::All => match self.keys.card_seconds {
+                Some(seconds) => vec![
+                    text!("What clients got in the last {seconds} s"),
+                    text!("In the last {seconds} s"),
+                ],
+                None => vec![text!("What clients get").to_owned()],
+            },
             Clients::OfOtherSides => {
                 [text!("The other sides"), text!("Others")].map(str::to_owned).into()
             }
