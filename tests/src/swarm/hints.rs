@@ -82,7 +82,9 @@ impl HintAudit {
                 continue;
             }
             let departure = self.departures.get(&(*holder, *target)).copied();
-            ensure!(departure.is_some(), "{holder} has lost its hint of {key} for {target}");
+            // A node that starts on an empty disk knows of earlier departures without hearing of them.
+            let has_left = departure.is_some() || cluster.status(*target).is_gone();
+            ensure!(has_left, "{holder} has lost its hint of {key} for {target}");
             // After a further change of membership, the key's replicas may differ from those that got the hint.
             if self.membership_changes.get(holder).copied() > departure.max(Some(kept)) {
                 continue;

@@ -293,6 +293,14 @@ impl<S: StoreModel> Oracle<S> {
         self.keys[key_index as usize].overwrites.causality.set_name(request.into(), name);
     }
 
+    /// Records that a coordinator has given a write a time to live, which need not have applied at its invocation.
+    pub fn expires(&mut self, request: S::Request, key: &S::Key) {
+        if !self.operations.get_mut(request).is_some_and(|operation| operation.vanishes) {
+            let key_index = self.intern_key(key);
+            self.keys[key_index as usize].history.vanishing_writes.may_vanish_at_any_time();
+        }
+    }
+
     /// Records that a coordinator has accepted an operation. For a write, `name` is the name that the coordinator has
     /// announced. If this is called several times for an operation, the last call counts.
     pub fn coordinated(&mut self, at: u64, request: S::Request, name: Option<S::Announced>) {

@@ -33,6 +33,9 @@ impl MetricsObserver {
             }
             ObservationKind::Named { request, key, dot } => {
                 self.feed_oracle(at, |oracle, _| oracle.named(request, &key, dot));
+                if self.oracle_rules.default_ttl.is_some() {
+                    self.feed_oracle(at, |oracle, _| oracle.expires(request, &key));
+                }
                 if let Some(recovery) = &mut self.node_meter.recovery {
                     recovery.on_new_write(self.monitor.oracle(), &key);
                 }

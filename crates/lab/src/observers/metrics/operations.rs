@@ -22,8 +22,8 @@ pub(crate) struct OracleRules {
     has_kept_siblings: bool,
     /// Whether keys are linearizable registers.
     register: bool,
-    /// Whether all values have a time to live.
-    expire: bool,
+    /// The time to live of all values, if they have one.
+    pub(super) default_ttl: Option<Duration>,
     /// The lead of a correct wall clock over virtual time.
     time_of_day: Duration,
 }
@@ -35,7 +35,7 @@ impl OracleRules {
             latest_wins: latest_wins && !settings.quorum.register,
             has_kept_siblings: !latest_wins && !settings.quorum.register,
             register: settings.quorum.register,
-            expire: settings.deletes.default_ttl.is_some(),
+            default_ttl: settings.deletes.default_ttl,
             time_of_day,
         }
     }
@@ -79,7 +79,7 @@ impl OracleRules {
                 let client = u64::from(ClientId::of(*request).0);
                 let (kind, vanishes) = match operation {
                     Operation::Get => (OperationKind::Read, false),
-                    Operation::Put => (OperationKind::Write, ttl.is_some() || self.expire),
+                    Operation::Put => (OperationKind::Write, ttl.or(self.default_ttl).is_some()),
                     Operation::Delete => (OperationKind::Write, true),
                     Operation::Add | Operation::Subtract | Operation::Remove => {
                         (OperationKind::Write, false)
