@@ -178,3 +178,69 @@ fn an_outage_is_told_with_its_alerts_and_its_lagging_replica() {
         assert!(long_after.contains("page") && !names_c(&long_after), "{long_after}");
     }
 }
+
+#[test]
+fn predict_agrees_with_the_report_on_data_centres_levels_and_the_clients_centre() {
+    for (level, home, clients) in [
+        ("LOCAL_ONE", "0", "same-centre"),
+        ("LOCAL_QUORUM", "1", "same-centre"),
+        ("LOCAL_QUORUM", "null", "anywhere"),
+        ("ONE", "null", "anywhere"),
+    ] {
+        let file = Scratch::new(
+            "centres.json",
+            &format!(
+                r#"{{"duration": "1s", "clients": {{"centre": {home}}},
+                "cluster": {{"nodes": 6, "n": 6, "placement": {{"replicas": [3, 3]}}, "read_level": "{level}", "write_level": "{level}"}},
+                "network": {{"latency": {{"uniform": {{"min": "1ms", "max": "5ms"}}}}, "regions": {{"count": 2, "apart": "40ms"}}}}}}"#
+            ),
+        );
+        let options = format!(
+            "--json --trials 200000 --t 0 --centres 3,3 --read-level {level} --write-level {level} --clients {clients}"
+        );
+        let arguments: Vec<&str> =
+            ["predict", "--latency", file.name()].into_iter().chain(options.split(' ')).collect();
+        let predicted = json(&arguments);
+        let report = text(&["report", file.name()]);
+        let (reported, _) =
+            row(&report, "fresh right after a write")[0].split_once('%').expect("a share");
+        let reported: f64 = reported.parse().expect("a number");
+        // The report has the run's own ring, so the same seed gives other draws. Their ranges must overlap.
+        let [low, fresh, high] = ["low", "value", "high"]
+            .map(|end| 100.0 * number(&predicted, &format!("/p_consistent/0/{end}")));
+        assert!(
+            (fresh - reported).abs() <= high - low,
+            "{level}, {clients}: {fresh} and {reported}"
+        );
+    }
+}
+
+#[test]
+fn the_figures_of_a_report_are_those_at_the_end_of_its_run() {
+    let events = r#"[{"at": "1s", "do": {"load": {"on": false, "rate": 50}}}, {"at": "2s", "do": {"load": {"on": true, "rate": 200}}},
+        {"at": "2s", "do": {"partition": ["C"]}}, {"at": "21s", "do": "heal"}]"#;
+    let file = Scratch::new(
+        "outage.json",
+        &format!(
+            r#"{{"duration": "25s", "cluster": {{"r": 1, "w": 1}}, "load": {{"on": false}}, "events": {events}}}"#
+        ),
+    );
+    let report = text(&["report", file.name()]);
+    let run = json(&["run", "--json", file.name()]);
+    assert_eq!(row(&report, "25 s")[3], count(&run, "/debt/pairs"));
+    assert_eq!(row(&report, "stale-read rate")[2], "exceeded");
+    assert!(!report.contains("The traffic is off"), "{report}");
+}
+
+#[test]
+fn the_load_of_the_nodes_covers_the_last_ten_whole_seconds() {
+    let load = |until| {
+        let run = json(&["run", "healthy", "--json", "--until", until]);
+        let nodes = run["by_node"].as_array().expect("a list");
+        nodes.iter().map(|node| number(node, "/served_per_s")).sum::<f64>()
+    };
+    assert_eq!(load("9900ms").to_bits(), load("9s").to_bits());
+    for until in ["10s", "11s", "30s"] {
+        assert!((load(until) - 60.0).abs() < 10.0, "{until}: {}", load(until));
+    }
+}

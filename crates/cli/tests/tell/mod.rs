@@ -61,3 +61,10 @@ fn run_and_tell_print_the_words_of_an_example() {
         assert!(places.is_sorted(), "{output}");
     }
 }
+
+#[test]
+fn a_partition_that_replaces_another_tells_who_is_reconnected() {
+    let file = Scratch::new("two.txt", "partition others | B\npartition others | C\nAnn reads x");
+    let story = json(&["tell", "--json", file.name()]).to_string();
+    assert!(story.contains("B is reconnected with A, Ann.") && !story.contains("Heal"), "{story}");
+}

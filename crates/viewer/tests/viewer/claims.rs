@@ -310,6 +310,18 @@ fn nodes_shows_who_takes_the_requests_of_a_crashed_node() {
 }
 
 #[test]
+fn preloaded_keys_are_no_writes_in_twins() {
+    let mut tab = crate::ring::free_play();
+    tab.write_at(A, "red");
+    tab.look(ViewKind::Twins);
+    tab.send(TwinsMessage::Compare(CompareWith::Setting(TwinSetting::W(3))));
+    tab.wait_ms(2_000);
+    let texts = scene_texts(&tab.scene());
+    assert!(texts.iter().any(|text| text.starts_with("median write")), "{texts:?}");
+    assert!(!texts.iter().any(|text| text.starts_with("median write 0")), "{texts:?}");
+}
+
+#[test]
 fn twins_shows_conflicts_beside_lost_writes() {
     let mut tab = try_claim(&[SharedKeys, Quorum(3, 1, 1), Partition, Watch(20), Heal, Wait(5)], 1);
     tab.pause();

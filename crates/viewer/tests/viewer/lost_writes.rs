@@ -4,15 +4,22 @@ use proptest::prelude::*;
 use proptest::sample::select;
 use ringside_lab::answers::{Recorder, Status};
 use ringside_lab::panels::why::explain;
+use ringside_lab::settings::Order;
 use ringside_lab::views::versions::lineage;
-use ringside_lab::{Anomaly, Instant, Lab};
+use ringside_lab::{Anomaly, Command, Instant, Lab, Person};
 use ringside_teaching::example::Script;
 use ringside_test_size::large_size;
 use ringside_viewer::modes::example::ExampleMessage;
+use ringside_viewer::state::offer::Offer;
+use ringside_viewer::state::request_form::Verb;
+use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::{Mechanism, Message};
 
-use crate::harness::{Tab, assert_says};
+use crate::harness::{A, Tab, assert_says};
 use crate::pictures::scene_texts;
+use crate::ring::free_play;
 use crate::same_screen::presenting;
+use crate::versions::written_on_both_sides;
 
 const LINES: [&str; 16] = [
     "Ann writes x = VALUE via A",
@@ -128,4 +135,52 @@ fn versions_calls_an_ordinary_overwrite_replaced() {
     assert!(texts.contains("replaced") && !texts.contains("lost"), "{texts}");
     let overlapping = ends_with("meanwhile Ben writes x = two via B");
     assert_says(scene_texts(&overlapping.scene()).join("\n"), "lost");
+}
+
+fn set_order(tab: &mut Tab, order: Order) {
+    tab.change_settings(|settings| settings.versions.order = order);
+}
+
+#[test]
+fn an_ordinary_overwrite_is_not_lost_across_a_switch_of_the_versioning() {
+    for orders in [[Order::Dotted, Order::LastWriteWins], [Order::LastWriteWins, Order::Dotted]] {
+        let mut tab = free_play();
+        set_order(&mut tab, orders[0]);
+        tab.write_at(A, "red");
+        tab.play_for_ms(1_000);
+        set_order(&mut tab, orders[1]);
+        tab.play_for_ms(6_000);
+        tab.send(Message::RequestAs(Person::SECOND, Verb::Put));
+        tab.play_for_ms(10_000);
+        assert_eq!(tab.viewer.lab().lost_writes(), 0, "{orders:?}");
+    }
+}
+
+#[test]
+fn a_sibling_that_a_switch_to_last_write_wins_drops_is_lost() {
+    let mut tab = written_on_both_sides();
+    set_order(&mut tab, Order::LastWriteWins);
+    tab.send(Command::Heal);
+    tab.send(Message::SwitchMechanism(Mechanism::AntiEntropy, true));
+    tab.play_for_ms(30_000);
+    assert_eq!(tab.values_at(A).len(), 1);
+    assert_eq!(tab.viewer.lab().lost_writes(), 1);
+}
+
+#[test]
+fn added_keys_cause_no_conflicts_and_no_lost_writes_under_later_traffic() {
+    for order in [Order::Dotted, Order::LastWriteWins] {
+        let mut tab = free_play();
+        set_order(&mut tab, order);
+        tab.look(ViewKind::Merkle);
+        tab.send(Offer::AddKeysAndLoseWrite);
+        tab.play_for_ms(5_000);
+        tab.set_quorum(3, 2, 2);
+        tab.send(Message::SwitchTraffic(true));
+        tab.play_for_ms(15_000);
+        let lab = tab.viewer.lab();
+        let phase = lab.traffic_phase().expect("traffic runs");
+        assert!(phase.reads > 1_000, "{phase:?}");
+        assert_eq!((phase.conflicts, lab.lost_writes()), (0, 0), "{order:?}");
+    }
 }

@@ -52,6 +52,7 @@ mod nothing_lost;
 mod own_values;
 mod partitions;
 mod pictures;
+mod predictions;
 mod presenting;
 mod puzzles;
 mod questions;

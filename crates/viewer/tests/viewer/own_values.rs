@@ -1,6 +1,6 @@
 //! A lecture with the teacher's own values and histories, in place of the app's colours.
 
-use ringside_lab::{Command, Endpoint, Instant, NodeId, Person};
+use ringside_lab::{Command, Endpoint, Instant, NodeId, Operation, Person};
 use ringside_viewer::drawing::scene::{Rect, Size};
 use ringside_viewer::guide::ShownCaption;
 use ringside_viewer::pictures::scene_of;
@@ -209,4 +209,82 @@ fn stage_names_no_quorum_in_its_count_and_links_to_no_alert() {
         tab.look(view);
         assert_eq!(tab.model().snapshot.alert, None);
     }
+}
+
+fn last_written(tab: &Tab) -> String {
+    let mut commands = tab.viewer.lab().commands().iter().rev();
+    commands.find_map(|(_, command)| command.request()?.value).expect("a write").to_owned()
+}
+
+#[test]
+fn merge_keeps_every_sibling_unless_a_value_was_typed_after_the_conflict() {
+    for typed_later in [None, Some("jam")] {
+        let mut tab = after_one_write();
+        tab.look(ViewKind::Versions);
+        tab.send(FormMessage::SetValue("milk, eggs".to_owned()));
+        click(&mut tab, Offer::MakeConflict, "concurrent");
+        let siblings = tab.values_at(A);
+        assert_eq!(siblings.len(), 2);
+        if let Some(value) = typed_later {
+            tab.send(FormMessage::SetValue(value.to_owned()));
+        }
+        click(&mut tab, Offer::Merge, "");
+        let merged = last_written(&tab);
+        match typed_later {
+            Some(value) => assert_eq!(merged, value),
+            None => {
+                for item in siblings.iter().flat_map(|sibling| sibling.split(", ")) {
+                    assert_says(&merged, item);
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn an_offered_write_uses_the_field_unless_this_key_holds_that_value() {
+    let mut tab = after_writing("tea");
+    tab.type_key("oops");
+    tab.send(FormMessage::SetValue("tea".to_owned()));
+    tab.send(Offer::Write);
+    assert_eq!(last_written(&tab), "tea");
+    tab.play_for_ms(500);
+    tab.send(Offer::Write);
+    assert_ne!(last_written(&tab), "tea");
+    assert_eq!(tab.model().form.value, last_written(&tab));
+}
+
+#[test]
+fn a_read_that_misses_its_own_write_says_that_first() {
+    let mut tab = after_one_write();
+    tab.click_partition();
+    for (person, value, outcome) in
+        [(Person::FIRST, "jam", "succeeds"), (Person::SECOND, "tea", "fails")]
+    {
+        tab.send(FormMessage::SetValue(value.to_owned()));
+        click(&mut tab, Message::RequestAs(person, Verb::Put), outcome);
+    }
+    tab.send(Command::Heal);
+    let through = tab
+        .cluster()
+        .key
+        .expect("a key")
+        .replicas
+        .iter()
+        .map(|replica| replica.node)
+        .find(|node| tab.values_at(*node) == ["tea"]);
+    tab.send(Command::Ask {
+        person: Person::FIRST,
+        operation: Operation::Get,
+        key: "colour".to_owned(),
+        value: None,
+        through,
+        ttl: None,
+    });
+    tab.outcome();
+    assert_eq!(headline(&tab), "The read misses Ann’s own write, and gets tea.");
+    assert_says(
+        tab.caption(),
+        "Only a missed later write makes a read stale, and jam is a sibling.",
+    );
 }
