@@ -149,4 +149,10 @@ mod tests {
         let clock = vector_clock(dot(2, 1), &past, Order::Dotted, &|actor| actor.node == NodeId(2));
         assert_eq!(clock, "[C:1, …]");
     }
+
+    #[test]
+    fn a_timestamp_is_rounded_like_a_moment() {
+        assert_eq!(timestamp(Instant::from_us(55_526_700)), "55.527 s");
+        assert_eq!(timestamp(Instant::from_us(3_655_526_700)), "1:00:55.527");
+    }
 }
