@@ -134,20 +134,22 @@ fn tell_without_story(
         Recorder::of_whole_run(scenario.clone()).map_err(|error| source.locate_error(&error))?;
     let reports = recorder.reports(&lab);
     let lines = scenario.example.as_ref().map_or_default(|example| example.lines.as_slice());
+    let mut reconnections = Vec::new();
     for (index, Event { at, command }) in scenario.events.iter().enumerate() {
-        let caption = match (command, lines.get(index..index + 2)) {
+        let at = Instant::ZERO + *at;
+        match (command, lines.get(index..index + 2)) {
             // The next loop describes requests together with their answers.
-            (Command::Retry(_) | Command::Show(_) | Command::ShowClocks(_), _) => None,
-            _ if command.request().is_some() => None,
+            (Command::Retry(_) | Command::Show(_) | Command::ShowClocks(_), _) => {}
+            _ if command.request().is_some() => {}
             // Nobody has typed this heal: its line is a partition that replaces another one.
             (Command::Heal, Some([line, next])) if line == next => {
                 let remark = reports.iter().find(|report| report.line == *line);
-                remark.map(|report| printable(&report.reason))
+                reconnections.extend(remark.map(|report| (at, printable(&report.reason), None)));
             }
-            _ => Some(format!("{}.", capitalised(&command.describe()))),
-        };
-        entries.extend(caption.map(|caption| (Instant::ZERO + *at, caption, None)));
+            _ => entries.push((at, format!("{}.", capitalised(&command.describe())), None)),
+        }
     }
+    entries.extend(reconnections);
     for answer in recorder.answers(&lab) {
         let caption = format!("{} {}", answer.sentence(), answer.reason);
         entries.push((answer.at, printable(caption.trim_end()), Some(answer.key)));

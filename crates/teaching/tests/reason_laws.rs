@@ -214,12 +214,12 @@ impl Claims<'_> {
         {
             are_nodes(nodes)
                 && (status == Status::Failed || self.answer.reason.contains("did not answer"))
-        } else if let Some([nodes, others]) =
-            parts(text, "* did not answer, so the answer came from *")
-        {
-            self.lines[self.line() as usize - 1].ends_with(&format!("from {nodes}"))
-                && !items(others).contains(&nodes)
-        } else if let Some([who, _]) = parts(text, "To put * on that side, type *") {
+        } else if let Some([node]) = parts(text, "* did not answer the read") {
+            self.lines[self.line() as usize - 1].ends_with(&format!("from {node}"))
+        } else if let Some([nodes]) = parts(text, "The answer came from *") {
+            let is_silent = |node| self.answer.reason.contains(&format!("{node} did not answer"));
+            are_nodes(nodes) && !items(nodes).into_iter().any(is_silent)
+        } else if let Some([_, who, _]) = parts(text, "To reach *, name * on that side*") {
             who == self.person(self.answer) && self.has_earlier_line("partition A B | C D")
         } else if let Some([nodes, _]) = parts(text, "* replied, but *") {
             are_nodes(nodes) && status == Status::Failed

@@ -203,17 +203,15 @@ fn a_reason_names_the_disk_the_key_and_the_node_that_mattered() {
 fn a_read_from_a_replica_that_it_cannot_reach_says_so_and_why() {
     let read_after = |lines| last(&format!("R=1 W=1 / x = old / {lines} / Ben reads x from C"));
     for (lines, reason) in [
-        (
-            "partition A B | C",
-            "A partition kept it from reaching C. To put Ben on that side, type “partition others | C Ben”.",
-        ),
+        ("partition A B | C", "A partition kept it from reaching C."),
         ("crash C", "C was down."),
         ("with sloppy quorum / crash C", "The coordinator suspected C, and sent no request there."),
     ] {
         let answer = read_after(lines);
-        assert!(answer.contains("C did not answer, so the answer came from "), "{answer}");
+        assert!(answer.contains("C did not answer the read."), "{answer}");
         assert!(answer.contains(reason), "{answer}");
     }
+    assert!(read_after("isolate C").contains("To reach C, name Ben on that side"));
     assert!(!read_after("partition others | C Ben").contains("did not answer"));
 }
 

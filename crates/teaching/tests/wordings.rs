@@ -221,8 +221,8 @@ fn a_stored_run_in_which_isolate_replaced_a_partition_keeps_that_meaning() {
 
 #[test]
 fn advice_is_about_the_real_mistake() {
-    let error = compile("nodes A at 5, B at 20, A at 45").expect_err("A is listed twice");
-    assert!(error.to_string().contains("nodes A at 5 and 45"), "{error}");
+    let error = compile("nodes A at 5 and 9, B at 20, A at 45").expect_err("A is listed twice");
+    assert!(error.to_string().contains("nodes A at 5 and 9 and 45"), "{error}");
 
     let history = "P1:\n  W(x)1\n  W(y)1\nP2:\n  R(y)1\n  R(x)0";
     assert_eq!(TextKind::of(history), TextKind::History);
@@ -230,7 +230,7 @@ fn advice_is_about_the_real_mistake() {
     assert!(error.reason.contains("has all operations of that process"), "{error}");
 
     let warnings = |text| Script::parse(text).expect("valid").warnings();
-    let found = format!("{:?}", warnings("nodes A B C\nA = 10\nshow k"));
-    assert!(found.contains("“nodes A at 10”"), "{found}");
+    let found = format!("{:?}", warnings("nodes A B C\nA = 40\nshow k"));
+    assert!(found.contains("“nodes A at 40”"), "{found}");
     assert_eq!(warnings("nodes A B C\nA = 10\nAnn reads A"), []);
 }

@@ -6,7 +6,7 @@ use ringside_store::{Event, NodeId, Response, UnavailableReason};
 
 use super::record::RecordedRequest;
 use crate::analysis::votes::{self, MissingVote};
-use crate::format::{capitalised, client_name, joined, list};
+use crate::format::{capitalised, client_name, list};
 use crate::scenario::DetailedRequest;
 use crate::sentences::{missing_votes, sloppy_quorum};
 
@@ -87,20 +87,19 @@ pub(super) fn of_silent_replicas(
         return Vec::new();
     }
     let silent: Vec<NodeId> = missing.iter().map(|(node, _)| *node).collect();
+    let nodes = list(&silent);
     let mut sentences = vec![count!(
         silent.len() as u64,
-        "{nodes} did not answer, so the answer came from {others}.",
-        "{nodes} did not answer, so the answer came from {others}.",
-        nodes = list(&silent),
-        others = list(&request.frame().voters())
+        "{nodes} did not answer the read.",
+        "{nodes} did not answer the read."
     )];
     sentences.extend(missing_votes(&missing, false, list));
+    sentences.push(text!("The answer came from {nodes}.", nodes = list(&request.frame().voters())));
     let is_cut_off = missing.iter().all(|(_, cause)| *cause == MissingVote::LostRequest(Loss::Cut));
     if is_cut_off && asked.through.is_none() {
         sentences.push(text!(
-            "To put {who} on that side, type “partition others | {nodes} {who}”.",
-            who = asked.person.node(),
-            nodes = joined(&silent).replace(',', "")
+            "To reach {nodes}, name {who} on that side of the partition, as in “partition A B | C Ben”.",
+            who = asked.person.node()
         ));
     }
     sentences

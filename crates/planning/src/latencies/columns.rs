@@ -111,7 +111,9 @@ pub(super) fn is_failure(header: &str, cell: &str) -> bool {
         // A read that finds nothing has succeeded.
         let is_http_error =
             cell.parse().is_ok_and(|code: u16| (400..600).contains(&code) && code != 404);
-        is_http_error || has_failure_word(cell) || cell.eq_ignore_ascii_case("false")
+        is_http_error
+            || has_failure_word(cell)
+            || ["false", "5xx"].iter().any(|word| word.eq_ignore_ascii_case(cell))
     } else if SUCCESS_HEADERS.contains(&header) {
         says_no
     } else {
@@ -124,10 +126,13 @@ pub(super) fn is_failure(header: &str, cell: &str) -> bool {
 /// Like [`is_failure`] for the label of a metric, whose name may have a prefix, as in `http_status`.
 pub(super) fn is_failure_label(label: &str, value: &str) -> bool {
     let label = label.to_lowercase();
+    if label.contains("grpc") && (label.ends_with("code") || label.ends_with("status")) {
+        // gRPC has its own codes. A read that finds nothing has succeeded.
+        let successes = ["0", "ok", "5", "not_found", "notfound"];
+        return !successes.iter().any(|code| code.eq_ignore_ascii_case(value));
+    }
     let mut names = ["success", "status", "result", "outcome", "status_code"].into_iter();
-    let name =
-        names.find(|name| label.strip_suffix(name).is_some_and(|prefix| prefix.ends_with('_')));
-    is_failure(name.unwrap_or(&label), value)
+    is_failure(names.find(|name| label.ends_with(name)).unwrap_or(&label), value)
 }
 
 /// Whether a column with this header can mark an operation as failed.
@@ -177,6 +182,9 @@ mod tests {
             ("db_result", "success", "failure"),
             ("rpc_outcome", "ok", "error"),
             ("http_response_status_code", "404", "503"),
+            ("httpStatus", "2xx", "5xx"),
+            ("rpc_grpc_status_code", "0", "14"),
+            ("grpc_code", "NotFound", "DeadlineExceeded"),
         ] {
             assert!(!is_failure_label(label, good) && is_failure_label(label, bad), "{label}");
         }

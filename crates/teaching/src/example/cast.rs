@@ -79,8 +79,8 @@ impl Cast {
                     name
                 }
                 Statement::Nodes(nodes) => {
-                    for (index, node) in nodes.iter().enumerate() {
-                        check_positions_are_together(line, &nodes[..index], node)?;
+                    for node in nodes {
+                        check_positions_are_together(line, nodes, node)?;
                         self.add_node(line, &node.name)?;
                     }
                     continue;
@@ -262,15 +262,18 @@ fn validate_name(line: &Line, name: &Token, max_length: usize) -> Result<(), Exa
 /// Refuses a line such as `nodes A at 5, B at 20, A at 45`, which lists tokens in the order of the ring.
 fn check_positions_are_together(
     line: &Line,
-    earlier: &[NewNode],
+    nodes: &[NewNode],
     node: &NewNode,
 ) -> Result<(), ExampleError> {
-    let same = earlier.iter().find(|other| other.name.text == node.name.text);
-    let first = same.and_then(|same| same.positions.first());
-    let Some((first, second)) = first.zip(node.positions.first()) else { return Ok(()) };
+    let same = nodes.iter().filter(|other| other.name.text == node.name.text);
+    let positions: Vec<&str> =
+        same.flat_map(|other| &other.positions).map(|at| at.token.text.as_str()).collect();
+    if positions.len() == node.positions.len() {
+        return Ok(());
+    }
     Err(line.error(
         &node.name,
         text!("A node is listed once, with all its positions."),
-        format!("nodes {} at {} and {}", node.name.text, first.value, second.value),
+        format!("nodes {} at {}", node.name.text, positions.join(" and ")),
     ))
 }

@@ -38,7 +38,7 @@ pub(super) fn find(lines: &[ParsedLine], cast: &Cast) -> Vec<Warning> {
                 .or_else(|| about_write(&parsed.line, request, cast, &uses)),
             Statement::StartingValue { key, value } => {
                 about_setting(&parsed.line, key, value, &uses)
-                    .or_else(|| about_node_as_key(&parsed.line, key, cast, &uses))
+                    .or_else(|| about_node_as_key(&parsed.line, [key, value], cast, &uses))
                     .or_else(|| about_braces(&parsed.line, value, lines))
             }
             Statement::Show(key) | Statement::ShowClocks(key) => {
@@ -235,10 +235,16 @@ fn about_setting(line: &Line, key: &Token, value: &Token, uses: &KeyUses<'_>) ->
 }
 
 /// Warns about a line such as `A = 10`, which is probably meant as the position of node A.
-fn about_node_as_key(line: &Line, key: &Token, cast: &Cast, uses: &KeyUses<'_>) -> Option<Warning> {
+fn about_node_as_key(
+    line: &Line,
+    [key, value]: [&Token; 2],
+    cast: &Cast,
+    uses: &KeyUses<'_>,
+) -> Option<Warning> {
     let reason = text!(
-        "This word is read as a key, and not as the node. To place a node on the ring, type “nodes {node} at 10”.",
-        node = key.text
+        "This word is read as a key, and not as the node. To place a node on the ring, type “nodes {node} at {position}”.",
+        node = key.text,
+        position = if value.is_number() { &value.text } else { "10" }
     );
     (cast.names.nodes.contains(&key.text) && !uses[&key.lowercase()].is_read)
         .then(|| line.warning(key, reason))

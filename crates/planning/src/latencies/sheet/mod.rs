@@ -74,7 +74,7 @@ fn with_ascii_borders(text: &str, max_lines: usize) -> Cow<'_, str> {
     }
     let characters = text.split_inclusive('\n').take(max_lines).flat_map(str::chars);
     let to_ascii = |character| match character {
-        '│' | '┃' | '║' | '┆' | '┊' => '|',
+        '│' | '┃' | '║' | '┆' | '┇' | '┊' | '┋' | '╎' | '╏' => '|',
         _ if is_box_drawing(character) => '-',
         _ => character,
     };
