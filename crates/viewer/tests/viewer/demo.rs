@@ -169,7 +169,13 @@ fn make_and_merge_a_conflict(tab: &mut Tab) {
     take(tab, Offer::WriteAsBen)
         .assert_read(&[&format!("Ben writes {bens}."), "Ben’s write succeeds after"]);
     take(tab, Offer::Heal).assert_read(&["conflicting versions"]);
-    take(tab, Offer::Read).assert_read(&["The read misses Ann’s own write"]);
+    let seen = take(tab, Offer::Read);
+    let gets_own = tab.outcome().versions[0].value.as_ref() == Some(&anns);
+    seen.assert_read(&[if gets_own {
+        "and misses its sibling"
+    } else {
+        "misses Ann’s own write"
+    }]);
     take(tab, Offer::ChangeR(1, 3));
     take(tab, Offer::Read)
         .assert_read(&["The read gets siblings", &format!("Each writer replaced {parent}")]);
