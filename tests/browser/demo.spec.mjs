@@ -48,7 +48,7 @@ test('a teacher gives the whole demo by mouse', { tag: '@quick' }, async ({ page
   await reset();
   for (const name of ['Decrease W', 'Partition', 'Write']) await control(name);
   for (const name of ['Write on the other side', 'Heal', 'Read']) await offer(name);
-  await says(/misses (Ann’s own write|its sibling)/);
+  await says('The read misses Ann’s own write');
   for (const name of ['R 1 → 3', 'Read']) await offer(name);
   await runUntilText(ringside.ring, 'parentblue', SLOWLY);
   await offer('Merge');
