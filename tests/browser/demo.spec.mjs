@@ -40,7 +40,7 @@ test('a teacher gives the whole demo by mouse', { tag: '@quick' }, async ({ page
   await control('Write');
   await says('Ann’s write succeeds after');
   await control('Write on the other side');
-  await runUntilText(ringside.ring, /Ben writes.*coordinatorneeds W = 2C/, SLOWLY);
+  await runUntilText(ringside.ring, /Ben writes.*C coordinates:.*1 of 2 votes/, SLOWLY);
   await says('Ben’s write fails.');
   await page.keyboard.press('Control+z');
   await says('Ann’s write succeeds after');

@@ -34,7 +34,7 @@ test('a student sees a stale value without a click, prevents it, and goes throug
   await runUntilVisible(ringside.button('Play'), SLOWLY);
   await expect(ringside.sentence).toHaveText(said);
   await expect(ringside.ring).toContainText(/Ben readblue.*stale: missedyellow/);
-  await expect(seats(page)).toHaveAccessibleName('Answered the read: C. Has the write: A, B. In both: none.');
+  await expect(seats(page)).toHaveAccessibleName('Read quorum: C. Write quorum: A, B. In both: none.');
   await expect(page).toHaveTitle('A write, then an immediate read · Ringside');
 
   await expect(page.getByRole('region', { name: 'Quorum' })).toContainText('R + W ≤ N 1 + 2 ≤ 3');

@@ -4,16 +4,17 @@ const MARGIN = 250;
 
 /** Each label has a side, a height, the text in the picture that it points near, and the offset from that text. */
 const LABELS = [
-  { words: 'The key, at its hash', side: 'left', y: 25, near: 'key colour', offset: [-44, 0] },
-  { words: 'A node, at its token', side: 'left', y: 104, near: 'E', offset: [-19, 0] },
-  { words: 'A client', side: 'left', y: 195, near: 'Ben read', offset: [6, -22] },
-  { words: 'A message on its way', side: 'right', y: 300, near: 'B', offset: [-73, 97] },
-  { words: 'Another key: red if\nits replicas disagree', side: 'left', y: 236, near: 'D', offset: [-32, -72] },
-  { words: 'Dotted: answered the read', side: 'left', y: 445, near: 'C', offset: [8, 49] },
-  { words: 'Solid: had the write', side: 'right', y: 197, near: 'B', offset: [-3, -22] },
-  { words: 'A replica’s value', side: 'right', y: 72, near: 'replica', offset: [34, 21] },
-  { words: 'The dark arc runs\nover the N replicas', side: 'right', y: 132, near: 'B', offset: [-8, -72] },
-  { words: 'Votes, with a line\nat R or W', side: 'right', y: 408, near: 'has R = 1', offset: [0, 22] },
+  { words: 'The key, at its hash', side: 'left', y: 72, near: 'key “colour”', offset: [-22, -32] },
+  { words: 'A node, at its token', side: 'left', y: 114, near: 'E', offset: [-17, 0] },
+  { words: 'Another key: red if\nits replicas disagree', side: 'left', y: 160, near: 'E', offset: [-33, 54] },
+  { words: 'A message on its way', side: 'left', y: 222, near: 'B', offset: [-162, -2] },
+  { words: 'A client', side: 'left', y: 336, near: 'Ben read', offset: [8, -22] },
+  { words: 'A message that arrived', side: 'left', y: 445, near: 'answer', offset: [-34, 14] },
+  { words: 'A replica’s value', side: 'right', y: 60, near: 'A', offset: [96, 2] },
+  { words: 'The dark arc runs\nover the N replicas', side: 'right', y: 100, near: 'A', offset: [56, 48] },
+  { words: 'The nodes that\nconfirmed the write', side: 'right', y: 170, near: 'write quorum', offset: [56, 0] },
+  { words: 'Votes, with a line\nat R or W', side: 'right', y: 350, near: '1 of 1 answer', offset: [11, 39] },
+  { words: 'The nodes that\nanswered the read', side: 'right', y: 412, near: 'C', offset: [14, 50] },
 ];
 
 /** Returns the centre of the first text in a picture that has these words, relative to the picture. */

@@ -4,10 +4,10 @@ use ringside_lab::pace::TimeConverter;
 use ringside_lab::scenario::Workload;
 use ringside_lab::story::opening::{self, Opening, OpeningCue};
 use ringside_lab::timeline::Timeline;
-use ringside_lab::views::ring::{self, HolderFrame, Narration, RingFrame};
+use ringside_lab::views::ring::{self, Narration, Quorums, RingFrame};
 use ringside_lab::{Anomaly, BuiltIn, Command, Focus, Lab};
 use ringside_sim::EntryKind;
-use ringside_store::{Instant, Operation};
+use ringside_store::{Instant, NodeId, Operation};
 
 fn opened() -> Lab {
     let mut lab = Lab::open(opening::scenario()).expect("it can be opened");
@@ -28,12 +28,13 @@ fn ring_frame(lab: &Lab) -> RingFrame {
     )
 }
 
-fn marked(ring: &RingFrame, is_marked: fn(&HolderFrame) -> bool) -> String {
-    ring.holders
-        .iter()
-        .filter(|holder| is_marked(holder))
-        .map(|holder| holder.node.to_string())
-        .collect()
+/// Names the members of the write quorum, and those of the read quorum.
+fn quorums(ring: &RingFrame) -> [String; 2] {
+    [&ring.quorums.write, &ring.quorums.read].map(|voters| {
+        let mut nodes = voters.nodes.clone();
+        nodes.sort();
+        nodes.iter().map(NodeId::to_string).collect()
+    })
 }
 
 /// Plays the opening until this many reads are answered or it ends, and returns the real time in milliseconds.
@@ -61,11 +62,11 @@ fn a_read_that_the_journal_has_forgotten_marks_no_replicas() {
     let mut lab = opened();
     let mut opening = Opening::default();
     play(&mut lab, &mut opening, 1);
-    assert!(!ring_frame(&lab).is_worst_case);
+    assert!(ring_frame(&lab).shows_quorums);
     let workload = Workload { on: true, rate: 1_000.0, ..lab.workload().clone() };
     lab.command(Command::Workload(workload)).expect("it is possible");
     lab.advance_to(Instant::from_us(10_000_000));
-    assert!(ring_frame(&lab).is_worst_case);
+    assert!(!ring_frame(&lab).shows_quorums);
 }
 
 #[test]
@@ -77,19 +78,13 @@ fn the_opening_reads_the_old_value_within_twenty_seconds_and_a_second_answer_cur
     let stale = ring_frame(&lab);
     assert_eq!(stale.caption.headline, "The read gets blue, a stale value.");
     assert_eq!(stale.caption.detail, "Nothing is lost: yellow is still on its way to C.");
-    assert_eq!(
-        [
-            marked(&stale, |holder| holder.has_write),
-            marked(&stale, |holder| holder.counted_for_read)
-        ],
-        ["AB", "C"]
-    );
+    assert_eq!(quorums(&stale), ["AB", "C"]);
 
     lab.command(Command::Quorum { n: 3, r: 2, w: 2 }).expect("it is possible");
     play(&mut lab, &mut opening, 2);
     let cured = ring_frame(&lab);
     assert_eq!(cured.caption.headline, "The read gets green.");
-    assert_eq!(marked(&cured, HolderFrame::is_in_both_quorums).len(), 1, "C was late again");
+    assert_eq!(cured.quorums.in_both().len(), 1, "C was late again");
     play(&mut lab, &mut opening, u64::MAX);
     assert_eq!((lab.summary().report().reads.ok, lab.measured().staleness.stale), (30, 1));
 }
@@ -100,11 +95,8 @@ fn before_an_operation_the_marked_quorums_share_as_few_replicas_as_possible() {
     for (r, w) in (1..=3).flat_map(|r| (1..=3).map(move |w| (r, w))) {
         lab.command(Command::Quorum { n: 3, r, w }).expect("it is possible");
         let frame = ring_frame(&lab);
-        assert!(frame.is_worst_case);
-        assert_eq!(
-            marked(&frame, HolderFrame::is_in_both_quorums).len(),
-            usize::from(r + w).saturating_sub(3)
-        );
+        assert!(frame.answer.is_none() && frame.shows_quorums);
+        assert_eq!(frame.quorums.in_both().len(), usize::from(r + w).saturating_sub(3));
     }
 }
 
@@ -113,18 +105,11 @@ fn a_higher_w_leaves_the_marks_where_the_write_is() {
     let mut lab = opened();
     play(&mut lab, &mut Opening::default(), 1);
     lab.command(Command::Quorum { n: 3, r: 1, w: 3 }).expect("it is possible");
-    let frame = ring_frame(&lab);
-    assert_eq!(
-        [
-            marked(&frame, |holder| holder.has_write),
-            marked(&frame, |holder| holder.counted_for_read)
-        ],
-        ["AB", "C"]
-    );
+    assert_eq!(quorums(&ring_frame(&lab)), ["AB", "C"]);
 }
 
 #[test]
-fn a_read_is_stale_exactly_when_it_shares_no_replica_with_the_write() {
+fn a_stale_read_shares_no_replica_with_the_quorum_of_the_write_that_it_misses() {
     let mut lab = built_in("latency-alone");
     lab.advance_to(Instant::from_us(10_000_000));
     let mut unshared = 0;
@@ -138,7 +123,10 @@ fn a_read_is_stale_exactly_when_it_shares_no_replica_with_the_write() {
         let is_stale = anomalies.iter().any(|anomaly| matches!(anomaly, Anomaly::Stale { .. }));
         let answer = frame.answer.as_ref().expect("it is selected");
         if answer.values.as_ref().is_some_and(|values| !values.is_empty()) {
-            assert_eq!(marked(&frame, HolderFrame::is_in_both_quorums).is_empty(), is_stale);
+            let Quorums { write, read, lapses, .. } = &frame.quorums;
+            assert_eq!([write.nodes.len(), read.nodes.len()], [write.needed, read.needed]);
+            assert!(!is_stale || (frame.quorums.in_both().is_empty() && lapses.is_empty()));
+            assert!(!is_stale || !write.nodes.is_empty());
             assert!(answer.is_warning || !is_stale);
             unshared += u64::from(is_stale);
         }

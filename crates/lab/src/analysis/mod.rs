@@ -141,6 +141,22 @@ impl<'run> OperationAnalysis<'run> {
         })
     }
 
+    /// Returns the missed write that explains a read. Siblings that are not stale are explained by their own writes.
+    pub(crate) fn explaining_missed_write(&self) -> Option<AcknowledgedWrite<'run>> {
+        let result = self.operation.read_result()?;
+        let has_siblings = result.len() > 1 && result.is_live();
+        self.missed_write().filter(|_| self.is_stale() || !has_siblings)
+    }
+
+    /// Returns the write from which a read that missed nothing has its result, or the latest of several.
+    pub(crate) fn source_write(&self) -> Option<&'run OperationRecord> {
+        let result = self.operation.read_result().filter(|_| !self.is_stale())?;
+        // The state of a counter or a set has merged many writes.
+        let merged = self.last_write().filter(|_| result.state().is_some());
+        let unconfirmed = self.unconfirmed_write().map(|(write, _)| write);
+        unconfirmed.or(merged.map(|write| write.record)).or_else(|| self.returned_writes().next())
+    }
+
     /// Lists [`Self::missed_write`] and, before it, the other current values that the read missed.
     pub(crate) fn missed_writes(&self) -> Vec<AcknowledgedWrite<'run>> {
         let Some(latest) = self.missed_write() else { return Vec::new() };

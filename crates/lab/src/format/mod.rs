@@ -38,7 +38,7 @@ pub(crate) use interventions::{describe_links, signed_duration, summarise_interv
 pub use people::Person;
 pub use phrases::{
     client_name, client_text, counter_totals, describe_levels, describe_value, endpoint_name,
-    kind_name, loss_reason, operation_name, setting_changes, short_key, short_value,
+    kind_name, loss_reason, operation_name, overlap_sums, setting_changes, short_key, short_value,
 };
 pub(crate) use phrases::{
     describe_update_command, describe_value_within, failed_write_rule, hint_refusal_reason,

@@ -4,7 +4,7 @@ use ringside_language::text;
 use ringside_sim::{ClientId, Endpoint, Loss, MessageKind};
 use ringside_store::crdt::Count;
 use ringside_store::version::Siblings;
-use ringside_store::{HintRefusal, Levels, Operation, Settings, Value};
+use ringside_store::{HintRefusal, Levels, Operation, Quorum, Settings, Value};
 use serde_json::Value as Json;
 
 use super::{Person, shortened};
@@ -54,6 +54,13 @@ pub fn kind_name(kind: MessageKind) -> &'static str {
         MessageKind::StreamRequest => text!("stream request"),
         MessageKind::StreamPart => text!("stream batch"),
     }
+}
+
+/// Compares R + W with N, in letters and in numbers: `R + W > N` and `2 + 2 > 3`.
+pub fn overlap_sums(quorum: Quorum) -> [String; 2] {
+    let [n, r, w] = [quorum.n(), quorum.r(), quorum.w()];
+    let sign = if r + w > n { '>' } else { '≤' };
+    [format!("R + W {sign} N"), format!("{r} + {w} {sign} {n}")]
 }
 
 /// Returns the name of a kind of operation. Files spell a read `get` and a write `put`.

@@ -353,6 +353,8 @@ pub struct ReplicaProgress {
     pub digest_at: Option<Instant>,
     /// The versions in the replica's answer to a read.
     pub versions: Vec<VersionFrame>,
+    /// Whether the coordinator has read that answer. The journal does not have the versions of an ignored answer.
+    pub is_answer_known: bool,
     /// The time at which the read repaired the replica, or `None` if it has not.
     pub repaired_at: Option<Instant>,
 }

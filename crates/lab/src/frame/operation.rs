@@ -33,6 +33,7 @@ const fn waiting_replica(
         asked_at: None,
         digest_at: None,
         versions: Vec::new(),
+        is_answer_known: false,
         repaired_at: None,
     }
 }
@@ -133,14 +134,25 @@ impl OperationFrame {
 
     /// Whether a node was asked to keep the write as a hint.
     pub(crate) fn is_fallback(&self, node: NodeId) -> bool {
-        let asked = self.replicas.iter().find(|replica| replica.node == node);
         self.hints.iter().any(|hint| hint.holder == node)
-            && asked.is_none_or(|replica| replica.request_kind == ReplicaRequest::Hint)
+            && self.replica(node).is_none_or(|replica| replica.request_kind == ReplicaRequest::Hint)
+    }
+
+    /// Whether the last round writes. An operation on a register reads in one round, and writes in another.
+    pub(crate) fn is_in_write_round(&self) -> bool {
+        self.replicas.iter().any(|replica| {
+            matches!(replica.request_kind, ReplicaRequest::Write | ReplicaRequest::Hint)
+        })
+    }
+
+    /// Returns the progress of a node that was asked for its vote.
+    pub(crate) fn replica(&self, node: NodeId) -> Option<&ReplicaProgress> {
+        self.replicas.iter().find(|replica| replica.node == node)
     }
 
     /// Whether a node was asked for its vote.
     pub(crate) fn has_asked(&self, node: NodeId) -> bool {
-        self.replicas.iter().any(|replica| replica.node == node)
+        self.replica(node).is_some()
     }
 
     /// Lists the nodes that were asked, and whose vote `is_wanted` accepts.
@@ -306,6 +318,7 @@ impl OperationFrame {
                 self.record_vote(at, *from, *counts);
                 if let Some(replica) = self.replica_mut(*from) {
                     replica.versions = version_frames(siblings);
+                    replica.is_answer_known = true;
                 }
             }
             Event::QuorumMet { .. } | Event::QuorumFailed { .. } => self.decided_at = Some(at),

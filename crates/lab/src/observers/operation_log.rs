@@ -7,7 +7,7 @@ use ringside_sorted::SortedSet;
 use ringside_store::settings::Order;
 use ringside_store::version::{Dot, Siblings, Version};
 use ringside_store::{
-    Event, Instant, Key, NodeId, Operation, RequestId, Response, Settings, Value,
+    Event, Instant, Key, NodeId, Operation, PreferenceList, RequestId, Response, Settings, Value,
 };
 
 use super::operations::MAX_OPERATIONS;
@@ -60,6 +60,16 @@ pub(crate) struct Stored {
     pub(crate) is_hint: bool,
 }
 
+/// The acknowledgements that the coordinator of a write has counted.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct WriteVotes {
+    /// The voters, in the order of their votes.
+    pub(crate) voters: PreferenceList,
+    pub(crate) needed: u16,
+    /// Whether the coordinator or the client has stopped waiting for votes.
+    pub(crate) is_closed: bool,
+}
+
 /// The main events of one operation.
 #[derive(Clone, Debug)]
 pub(crate) struct OperationRecord {
@@ -75,6 +85,8 @@ pub(crate) struct OperationRecord {
     pub(crate) dot: Option<Dot>,
     /// The nodes that have stored a write, the earliest first.
     pub(crate) stored: Vec<Stored>,
+    /// The quorum of a write. It outlasts the journal entries, so that a later read can be drawn beside it.
+    pub(crate) votes: WriteVotes,
     /// The outcome, once the client has its answer or has given up.
     pub(crate) returned: Option<(EntryTime, Outcome)>,
 }
@@ -94,6 +106,7 @@ impl OperationRecord {
             rule,
             dot: None,
             stored: Vec::new(),
+            votes: WriteVotes::default(),
             returned: None,
         })
     }
@@ -102,8 +115,22 @@ impl OperationRecord {
     pub(crate) fn observe(&mut self, entry: &Entry) {
         let time = EntryTime::of(entry);
         match &entry.kind {
-            EntryKind::Returned { outcome, .. } => self.returned = Some((time, outcome.clone())),
-            EntryKind::Node { event: Event::Coordinating { dot, .. }, .. } => self.dot = *dot,
+            EntryKind::Returned { outcome, .. } => {
+                self.returned = Some((time, outcome.clone()));
+                self.votes.is_closed = true;
+            }
+            EntryKind::Node { event: Event::Coordinating { dot, needed, .. }, .. } => {
+                self.dot = *dot;
+                self.votes.needed = *needed;
+            }
+            EntryKind::Node { event: Event::Acknowledged { from, counts: true, .. }, .. }
+                if !self.votes.is_closed && self.votes.voters.len() < self.votes.needed.into() =>
+            {
+                self.votes.voters.push(*from);
+            }
+            EntryKind::Node { event: Event::QuorumFailed { .. }, .. } => {
+                self.votes.is_closed = true;
+            }
             EntryKind::Node {
                 node,
                 event: event @ (Event::Stored { .. } | Event::HintKept { .. }),
@@ -207,6 +234,8 @@ impl OperationLog {
 }
 
 impl Observer for OperationLog {
+    const READS_MESSAGES: bool = true;
+
     fn begin(cluster: &Cluster) -> Self {
         let rule = VersionRule::of(cluster.settings());
         Self { records: Vec::new(), request_ids: Vec::new(), rule }
@@ -231,6 +260,8 @@ impl Observer for OperationLog {
             | EntryKind::Node {
                 event:
                     Event::Coordinating { request, dot: Some(_), .. }
+                    | Event::Acknowledged { request, .. }
+                    | Event::QuorumFailed { request, .. }
                     | Event::Stored { request, .. }
                     | Event::HintKept { request, .. },
                 ..

@@ -125,15 +125,15 @@ impl Percentile {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum RingDetail {
-    /// The vector clocks, timestamps, ranks and totals on the cards.
+    /// The vector clocks, timestamps, ranks and totals in the labels.
     Clocks,
-    /// The walk from the key, and everything else that shows which nodes are its replicas.
+    /// The walk from the key, and everything else that shows which nodes are its replicas: labels, arrows and quorums.
     Walk,
     /// The nodes' shares of the ring, and the share that moves.
     Shares,
-    /// The coordinator's votes, and the panel with N, R and W.
+    /// The coordinator's votes, the quorums with their rule, and the panel with N, R and W.
     Votes,
-    /// The words "stale" and "concurrent" on the cards.
+    /// The words "stale", "concurrent" and "in both" in the labels.
     Flags,
     /// The people, with what they have asked and got.
     People,

@@ -66,7 +66,7 @@ const READ_COORDINATOR: NodeId = NodeId(2);
 const ROUNDS: usize = 30;
 /// The real time in which a word of a caption is read, in milliseconds.
 const WORD_MS: f64 = 250.0;
-/// The real time from the start until the key appears, and until its replicas get their cards, in milliseconds.
+/// The real time from the start until the key appears, and until its replicas get their labels, in milliseconds.
 const KEY_FROM_MS: f64 = 5_250.0;
 const CARDS_FROM_MS: f64 = 8_000.0;
 /// The real time from the start until the first write, in milliseconds. A longer caption delays it.
@@ -177,7 +177,7 @@ pub enum OpeningStage {
     Introduction,
     /// The caption says where the key lives.
     Key,
-    /// The same caption stays, and the replicas have their cards.
+    /// The same caption stays, and the replicas have their labels.
     BeforeFirstRound,
     /// The first write or the first read is being shown.
     FirstRound,

@@ -10,7 +10,7 @@ use ringside_store::version::{Siblings, Version};
 use ringside_store::{NodeId, Value};
 
 use super::merkle::{keys_that_differ, replicas_that_differ};
-use super::ring::{RingFrame, list_nodes};
+use super::ring::{RingFrame, Voters, list_nodes};
 use crate::analysis::entries_of;
 use crate::format::{describe_value_within, share_beside_limit, short_value, thousands};
 use crate::frame::{Frame, Vote};
@@ -41,8 +41,8 @@ pub struct Tile {
 /// The facts of a tile's picture. A value of `None` is a delete.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Miniature {
-    /// The members, clockwise.
-    Ring(Vec<RingNode>),
+    /// The members, clockwise, and the value that the write quorum has confirmed.
+    Ring(Vec<RingNode>, Option<String>),
     /// The nodes of the selected request, and the value that it writes.
     Messages(Vec<RequestRole>, Option<String>),
     /// The last generations of versions, oldest first. Each version replaces all of the generation before.
@@ -76,6 +76,10 @@ pub struct RingNode {
     pub is_up: bool,
     /// Its versions of the selected key.
     pub values: Vec<Option<String>>,
+    /// Whether it is a member of the write quorum that the ring shows.
+    pub is_in_write_quorum: bool,
+    /// Whether it is a member of the read quorum that the ring shows.
+    pub is_in_read_quorum: bool,
 }
 
 /// The part that a node has in a request.
@@ -107,7 +111,14 @@ pub fn ring(frame: &Frame, ring: &RingFrame) -> Tile {
         let holder = ring.holders.iter().filter(|holder| holder.node == member.node);
         let values =
             holder.flat_map(|holder| &holder.versions).map(|version| version.value.clone());
-        nodes.push(RingNode { side: member.side, is_up, values: values.take(3).collect() });
+        let is_among = |voters: &Voters| ring.shows_quorums && voters.nodes.contains(&member.node);
+        nodes.push(RingNode {
+            side: member.side,
+            is_up,
+            values: values.take(3).collect(),
+            is_in_write_quorum: is_among(&ring.quorums.write),
+            is_in_read_quorum: is_among(&ring.quorums.read),
+        });
         down.extend((!state.up).then_some(member.node));
         paused.extend(state.paused.then_some(member.node));
     }
@@ -133,7 +144,7 @@ pub fn ring(frame: &Frame, ring: &RingFrame) -> Tile {
     } else {
         count!(nodes.len() as u64, "# node up", "# nodes up")
     };
-    Tile { line, is_warning, miniature: Miniature::Ring(nodes) }
+    Tile { line, is_warning, miniature: Miniature::Ring(nodes, ring.quorums.written_value.clone()) }
 }
 
 /// Returns the tile of the Messages view, which counts the messages of the selected request.

@@ -15,6 +15,24 @@ impl Curve {
             .towards(control_point.towards(end, fraction), fraction)
     }
 
+    /// Returns the part of the curve from its start to a fraction.
+    #[must_use]
+    pub(crate) fn until(self, fraction: f64) -> Self {
+        let [start, control_point, _] = self.0;
+        Self([start, start.towards(control_point, fraction), self.at(fraction)])
+    }
+
+    /// Estimates the curve's length.
+    pub(crate) fn length(self) -> f64 {
+        let middle = self.at(0.5);
+        self.0[0].distance(middle) + middle.distance(self.0[2])
+    }
+
+    /// Lists the ends of this many pieces of the curve, from its start to its end.
+    pub(crate) fn points(self, piece_count: u32) -> impl Iterator<Item = Point> {
+        (0..=piece_count).map(move |index| self.at(f64::from(index) / f64::from(piece_count)))
+    }
+
     /// Formats the curve as an SVG path.
     pub fn path(self) -> String {
         let [start, control_point, end] = self.0.map(svg_point);

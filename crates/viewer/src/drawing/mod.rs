@@ -1,5 +1,6 @@
 //! The building blocks of pictures, as plain data: geometry, shapes, and colours by name.
 
+pub(crate) mod area;
 mod curve;
 pub(crate) mod lanes;
 mod point;

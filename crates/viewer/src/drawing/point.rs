@@ -49,6 +49,13 @@ impl Point {
         Self::new((other.x - self.x) / length, (other.y - self.y) / length)
     }
 
+    /// Returns the place at a distance to the right of this place, for somebody who faces along `way`.
+    #[must_use]
+    pub(crate) fn beside(self, way: [Self; 2], distance: f64) -> Self {
+        let along = way[0].direction_to(way[1]);
+        self.moved(-along.y * distance, along.x * distance)
+    }
+
     /// Returns the distance to another place.
     pub fn distance(self, other: Self) -> f64 {
         libm::hypot(self.x - other.x, self.y - other.y)

@@ -8,6 +8,7 @@ use std::rc::Rc;
 use ringside_lab::scenario::Shape;
 use ringside_lab::story::opening::{OWN_TITLE, OpeningStage, is_opening_scenario};
 use ringside_lab::timeline::Mark;
+use ringside_lab::views::ring::OverlapRule;
 use ringside_lab::{Instant, Scenario};
 use ringside_language::{text, translated};
 
@@ -72,6 +73,8 @@ pub struct ViewModel {
     pub presentation: DisplayMode,
     /// How Stage is laid out.
     pub stage: StageLook,
+    /// Whether the class sees the side column's card of N, R and W. Otherwise the ring states the rule itself.
+    pub has_quorum_panel: bool,
     /// The number by which the second window knows this tab.
     pub tab_id: String,
     /// How the app is embedded in another page, or `None` if it is not embedded.
@@ -172,29 +175,12 @@ impl ViewModel {
     }
 
     pub(crate) fn new(session: &Session, snapshot: Rc<Snapshot>) -> Self {
-        let lecture = snapshot.lecture.as_ref();
-        let ready_part = lecture
-            .filter(|frame| !frame.is_away)
-            .and_then(|frame| frame.lecture.parts.get(frame.stop.part))
-            .filter(|part| part.is_ready());
-        let title = match &snapshot.lesson {
-            _ if let Some(frame) = lecture.filter(|frame| frame.row.is_some()) => {
-                frame.lecture.title.clone()
-            }
-            Some(frame) => frame.title.clone(),
-            None if session.guide.teach_page().is_some() => text!("Teach").to_owned(),
-            None if let Some(chunk) = ready_part => chunk.title.clone(),
-            None if session.run.scenario.title == OWN_TITLE.english() => {
-                let shape =
-                    Shape { nodes: snapshot.members.len() as u16, ..session.run.scenario.shape() };
-                format!("{}: {}", OWN_TITLE.text(), shape.describe())
-            }
-            None => translated(&session.run.scenario.title).to_owned(),
-        };
+        let title = title_of(session, &snapshot);
         let mut layout = session.layout;
         if session.is_making_handout() {
             layout.theme = Theme::Light;
         }
+        layout.panel.take_if(|_| session.is_overlap_on_ring());
         let mut selection = session.selection.clone();
         selection.hidden.extend(snapshot.introduced.map_or(&[][..], OpeningStage::hidden_details));
         selection.hidden.extend(&selection.emphasis.hidden);
@@ -212,6 +198,13 @@ impl ViewModel {
                 .unwrap_or_default()
                 .to_owned(),
             stage: StageLook::new(session, &snapshot),
+            has_quorum_panel: !(session.has_stage_bar()
+                || session.is_making_handout()
+                || session.embedding().is_some()
+                || snapshot
+                    .example
+                    .as_ref()
+                    .is_some_and(|example| !example.is_presenting_script())),
             tab_id: session.environment.tab_id.clone(),
             snapshot,
             scenario: session.run.scenario.clone(),
@@ -238,6 +231,20 @@ impl ViewModel {
             notice: session.notice().cloned(),
             chunks: session.chunks.clone(),
         }
+    }
+
+    /// Whether a question of a lesson or of a typed example is open, whose answer the picture must not give away.
+    pub(crate) fn hides_answers(&self) -> bool {
+        let example = self.snapshot.example.as_ref();
+        self.guide.hides_answers() || example.is_some_and(|example| example.is_answer_hidden)
+    }
+
+    /// Returns the rule for the quorums that the picture "One key" shows.
+    pub fn overlap_rule(&self) -> Option<OverlapRule> {
+        let ring = &self.snapshot.ring;
+        ring.quorums
+            .rule
+            .filter(|_| ring.shows_quorums && self.layout.shows_one_key() && !self.hides_answers())
     }
 
     /// Whether the main button reads Pause: the run plays, or an explanation does.
@@ -357,5 +364,28 @@ impl ViewModel {
             .iter()
             .chain([&chunk])
             .any(|chunk| self.chunks.state(*chunk) == Some(Loading::Failed))
+    }
+}
+
+/// Returns the title of the lecture, the lesson or the run.
+fn title_of(session: &Session, snapshot: &Snapshot) -> String {
+    let lecture = snapshot.lecture.as_ref();
+    let ready_part = lecture
+        .filter(|frame| !frame.is_away)
+        .and_then(|frame| frame.lecture.parts.get(frame.stop.part))
+        .filter(|part| part.is_ready());
+    match &snapshot.lesson {
+        _ if let Some(frame) = lecture.filter(|frame| frame.row.is_some()) => {
+            frame.lecture.title.clone()
+        }
+        Some(frame) => frame.title.clone(),
+        None if session.guide.teach_page().is_some() => text!("Teach").to_owned(),
+        None if let Some(part) = ready_part => part.title.clone(),
+        None if session.run.scenario.title == OWN_TITLE.english() => {
+            let shape =
+                Shape { nodes: snapshot.members.len() as u16, ..session.run.scenario.shape() };
+            format!("{}: {}", OWN_TITLE.text(), shape.describe())
+        }
+        None => translated(&session.run.scenario.title).to_owned(),
     }
 }

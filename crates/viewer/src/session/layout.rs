@@ -31,6 +31,10 @@ impl Session {
                 self.layout.shows_all_controls = self.layout.is_stage_on;
                 self.show_panel(Some(SidePanel::Script));
             }
+            // The worst case on the ring has no button that closes it.
+            LayoutMessage::ShowPanel(Some(SidePanel::Overlap)) if self.is_overlap_on_ring() => {
+                self.show_panel(None);
+            }
             LayoutMessage::ShowPanel(panel) => self.show_panel(panel),
             LayoutMessage::ShowSettings(group) => self.show_settings(group),
             LayoutMessage::ShowMechanism(group) => {

@@ -2,13 +2,12 @@
 
 use ringside_lab::story::RingDetail;
 use ringside_lab::views::ring::AnswerFrame;
-use ringside_lab::{Command, MessageId, NodeId, RequestId};
+use ringside_lab::{Command, MessageId, MessageKind, NodeId, RequestId};
 
 use super::{Playback, Session};
 use crate::chunk::Chunk;
 use crate::message::{LayoutMessage, Message, Shortcut, TimeMessage};
 use crate::state::motion::{Motion, Motions};
-use crate::state::view::RingPictureKind;
 
 #[derive(Default)]
 pub(crate) struct MotionState {
@@ -148,8 +147,7 @@ impl Session {
     fn may_votes_move(&self) -> bool {
         self.may_explain()
             && self.is_playing()
-            && self.layout.shows_ring()
-            && self.layout.ring_picture == RingPictureKind::OneKey
+            && self.layout.shows_one_key()
             && !self.selection.hides(RingDetail::Votes)
     }
 
@@ -172,12 +170,18 @@ impl Session {
         }
     }
 
-    /// Lists the messages whose arrival cannot wait for the next regular snapshot, because a vote moves on from there.
+    /// Lists the messages whose arrival cannot wait for the next regular snapshot, because their arrows stay or their votes
+    /// move on from there.
     pub(super) fn watched_messages(&self) -> Vec<MessageId> {
-        let Some(request) = self.shown_operation().filter(|_| self.may_votes_move()) else {
+        if !self.layout.shows_one_key() || self.is_too_fast_to_watch() {
             return Vec::new();
-        };
-        let flights = self.lab().in_flight().filter(|flight| flight.request == request);
+        }
+        let shown = self.shown_operation();
+        let is_quiet = !self.lab().workload().on;
+        let flights = self.lab().in_flight().filter(|flight| {
+            let is_repair = matches!(flight.kind, MessageKind::HandOff | MessageKind::TreeVersions);
+            Some(flight.request) == shown || (is_repair && is_quiet)
+        });
         let mut ids: Vec<MessageId> = flights.map(|flight| flight.id).collect();
         ringside_sorted::sort_few(&mut ids);
         ids

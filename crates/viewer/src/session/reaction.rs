@@ -16,6 +16,8 @@ pub(super) struct Reaction {
     written_value: Option<String>,
     /// The nodes that the command lets compare their trees.
     exchange_ends: Option<[NodeId; 2]>,
+    /// Whether the command takes the place of the worst case on the ring.
+    ends_worst_case: bool,
 }
 
 impl Session {
@@ -26,6 +28,8 @@ impl Session {
         Reaction {
             hint_count: hint_count(self.lab()),
             walk: self.walk_of(command),
+            ends_worst_case: self.is_overlap_on_ring()
+                && !matches!(command, Command::Quorum { .. }),
             written_value: put.and_then(|request| request.value.map(str::to_owned)),
             exchange_ends: if let Command::Sync(one, other) = command {
                 Some([*one, *other])
@@ -39,6 +43,9 @@ impl Session {
     pub(super) fn react(&mut self, reaction: Reaction, request: Option<RequestId>) {
         self.report_destroyed_hints(reaction.hint_count);
         self.pacing.on_user_action();
+        if reaction.ends_worst_case {
+            self.show_panel(None);
+        }
         if let Some(walk) = reaction.walk {
             self.begin_walk(walk);
         }

@@ -160,7 +160,9 @@ impl Session {
     /// Builds the data of the Ring view: the nodes that hold the selected key, and the caption.
     fn ring_frame(&self, frame: &Frame) -> RingFrame {
         let is_scripted = self.guide.pacer(&self.run.timeline) == Some(Pacer::Script);
-        let narration = if is_scripted {
+        let narration = if self.is_overlap_on_ring() {
+            Narration::Overlap
+        } else if is_scripted {
             Narration::WithoutRepairs
         } else if self.is_key_news() {
             Narration::WithoutChanges
@@ -170,6 +172,8 @@ impl Session {
             Narration::WithoutTimes
         };
         let mut ring = ring::ring_frame(self.lab(), frame, narration);
+        let is_answer = ring.answer.is_none() && self.guide.hides_answers();
+        ring.shows_quorums &= !self.hides_quorums() && !is_answer;
         // A visitor who has already changed N, R or W gets the caption of that change.
         if self.introduced() == Some(OpeningStage::Introduction) {
             ring.caption = Caption::new(
@@ -305,6 +309,9 @@ pub(crate) fn shown_values<'view>(frame: &'view Frame, ring: &'view RingFrame) -
         held_versions.filter_map(|version| version.value.as_deref()).collect();
     values
         .extend(ring.people.iter().flat_map(|person| &person.values).filter_map(Option::as_deref));
+    let former = ring.holders.iter().filter_map(|holder| holder.former_values.as_ref());
+    values
+        .extend(former.flatten().chain([&ring.quorums.written_value]).filter_map(Option::as_deref));
     if let Some(answer) = &ring.answer {
         values.extend(answer.values.iter().flatten().map(String::as_str));
         values.extend(answer.missed.iter().chain([&answer.parent]).filter_map(Option::as_deref));

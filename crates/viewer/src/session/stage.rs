@@ -1,5 +1,8 @@
 //! Stage, the display mode for projectors: whether it has its bar, and when its controls may rest.
 
+use ringside_lab::Levels;
+use ringside_lab::story::RingDetail;
+
 use super::Session;
 use crate::guide::ExamplePosition;
 use crate::state::layout::{DisplayMode, SidePanel};
@@ -43,6 +46,24 @@ impl Session {
 
     pub(crate) fn has_stage_bar(&self) -> bool {
         self.suits_stage_bar() && !self.layout.shows_all_controls
+    }
+
+    /// Whether the ring shows the worst case in place of the panel "Overlap of R and W".
+    pub(crate) fn is_overlap_on_ring(&self) -> bool {
+        self.layout.panel == Some(SidePanel::Overlap)
+            && self.layout.shows_one_key()
+            && (self.has_stage_bar() || self.is_making_handout())
+            && !self.lab().workload().on
+            && self.lab().cluster().levels() == Levels::default()
+            && self.selection.shown_key().is_some()
+            && !self.hides_quorums()
+            && !self.guide.hides_answers()
+            && self.guide.example().is_none_or(|example| example.hidden_requests().is_empty())
+    }
+
+    /// Whether a step leaves the areas of the quorums out.
+    pub(super) fn hides_quorums(&self) -> bool {
+        self.selection.hides(RingDetail::Walk) || self.selection.hides(RingDetail::Votes)
     }
 
     /// Whether a story, the ten-minute tour or an example leads, and not a detour from it.

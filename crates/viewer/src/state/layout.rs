@@ -95,6 +95,11 @@ impl Layout {
         self.view == ViewKind::Ring
     }
 
+    /// Whether the ring is open, and shows one key.
+    pub(crate) const fn shows_one_key(&self) -> bool {
+        matches!((self.view, self.ring_picture), (ViewKind::Ring, RingPictureKind::OneKey))
+    }
+
     /// Whether the ring is open, and shows its ranges.
     pub const fn shows_ranges(&self) -> bool {
         matches!((self.view, self.ring_picture), (ViewKind::Ring, RingPictureKind::Ranges))

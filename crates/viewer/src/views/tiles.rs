@@ -3,12 +3,13 @@
 use ringside_lab::views::merkle::SMALL_TREE_DEPTH;
 use ringside_lab::views::tiles::{CHART_SECONDS, Miniature, RequestRole, RingNode, SmallWindow};
 
+use crate::drawing::area::{Area, Spot};
 use crate::drawing::scene::{Paint, Rect, Scene, Size};
 use crate::drawing::values::ValueMarks;
 use crate::drawing::{Point, svg_point};
 
 const SIZE: Size = Size { width: 152.0, height: 66.0 };
-const RING_RADIUS: f64 = 25.0;
+const RING_RADIUS: f64 = 22.0;
 /// With more members, only those that hold the key or are down are drawn.
 const MAX_NODES: usize = 12;
 /// The height of the line on which the chart stands.
@@ -18,7 +19,7 @@ const FLOOR: f64 = 58.0;
 pub fn draw(miniature: &Miniature, marks: &ValueMarks) -> Scene {
     let mut scene = Scene::new(SIZE);
     match miniature {
-        Miniature::Ring(nodes) => draw_ring(&mut scene, nodes, marks),
+        Miniature::Ring(nodes, value) => draw_ring(&mut scene, nodes, value.as_deref(), marks),
         Miniature::Messages(lanes, value) => draw_lanes(&mut scene, lanes, value.as_deref(), marks),
         Miniature::Versions(generations) => draw_versions(&mut scene, generations, marks),
         Miniature::Tree(leaves) => draw_tree(&mut scene, leaves),
@@ -61,12 +62,26 @@ fn row(index: usize, count: usize) -> f64 {
     SIZE.height * (index as f64 + 0.5) / count as f64
 }
 
-fn draw_ring(scene: &mut Scene, nodes: &[RingNode], marks: &ValueMarks) {
+fn draw_ring(scene: &mut Scene, nodes: &[RingNode], written: Option<&str>, marks: &ValueMarks) {
     let centre = SIZE.centre();
     let place = |index: f64, radius| {
         Point::polar((index + 0.25) / nodes.len() as f64, radius).moved(centre.x, centre.y)
     };
     scene.circle(Paint::Rule, centre, RING_RADIUS);
+    let mut draw_quorum = |paint, share, is_member: fn(&RingNode) -> bool| {
+        let spots = nodes.iter().zip(0..).map(|(node, index)| Spot {
+            centre: place(f64::from(index), RING_RADIUS),
+            radius: if is_member(node) { 8.0 } else { 4.0 },
+            is_member: is_member(node),
+        });
+        let area = Area::around(&spots.collect::<Vec<_>>(), centre, 3.0, share);
+        scene.path(paint, area.path(Point::default()));
+    };
+    if nodes.len() <= MAX_NODES {
+        let hue = written.map(|value| marks.mark_of(value).hue);
+        draw_quorum(Paint::WriteQuorum(hue), 0.3, |node| node.is_in_write_quorum);
+        draw_quorum(Paint::ReadQuorum, 1.0, |node| node.is_in_read_quorum);
+    }
     let is_border = |index: &usize| nodes[*index].side != nodes[(index + 1) % nodes.len()].side;
     let borders = (0..nodes.len()).filter(is_border).take(MAX_NODES);
     let borders: Vec<Point> = borders.map(|index| place(index as f64 + 0.5, RING_RADIUS)).collect();
@@ -83,7 +98,7 @@ fn draw_ring(scene: &mut Scene, nodes: &[RingNode], marks: &ValueMarks) {
         if !node.is_up {
             draw_cross(scene, at);
         } else if !values.is_empty() {
-            scene.values(marks, &values, at, 16.0);
+            scene.values(marks, &values, at, 14.0);
         } else if nodes.len() <= MAX_NODES {
             scene.circle(Paint::Plain, at, 4.0);
         }

@@ -198,8 +198,8 @@ fn the_opening_adds_one_thing_at_a_time_and_waits_for_the_reader() {
     assert!(tab.real_time_ms() <= 24_000.0, "{}", tab.real_time_ms());
     pictures.dedup();
     assert_eq!(pictures[0], "A B C D E");
-    assert!(pictures[1].contains("key colour") && !pictures[1].contains("replica"));
-    assert!(pictures[2].contains("replica"));
+    assert!(pictures[1].contains("key “colour”") && !pictures[1].contains("blue"));
+    assert!(pictures[2].contains("blue blue blue"));
     assert!(pictures.iter().all(|picture| !picture.contains("[A:") && !picture.contains("fruit")));
     tab.send(Command::Crash(A));
     assert_says(scene_texts(&tab.scene()).join(" "), "[A:2]");

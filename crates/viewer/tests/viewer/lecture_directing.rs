@@ -73,10 +73,12 @@ fn each_entry_of_show_takes_its_detail_out() {
     tab.click_write();
     tab.add_step("");
     let details = [
-        (RingDetail::Walk, "replica"),
+        (RingDetail::Walk, "[A:"),
+        (RingDetail::Walk, "write quorum"),
         (RingDetail::People, "Ann"),
         (RingDetail::Clocks, "[A:"),
-        (RingDetail::Votes, "coordinator"),
+        (RingDetail::Votes, "coordinates"),
+        (RingDetail::Votes, "write quorum"),
     ];
     for (detail, text) in details {
         for is_shown in [false, true] {
@@ -84,14 +86,16 @@ fn each_entry_of_show_takes_its_detail_out() {
             assert_eq!(shows(&tab, text), is_shown, "{detail:?}");
         }
     }
+    assert!(tab.scene().ring.unwrap().key_dots.is_empty(), "a new step has no other keys");
+    tab.change(LectureChange::ShowDetail(RingDetail::OtherKeys, true));
+    tab.click_read();
+    tab.add_step("");
     assert!(!tab.scene().ring.unwrap().key_dots.is_empty());
-    tab.change(LectureChange::ShowDetail(RingDetail::OtherKeys, false));
-    assert!(tab.scene().ring.unwrap().key_dots.is_empty());
     tab.change(LectureChange::ShowSentence(false));
     assert_eq!(lines(&tab), Default::default());
     tab.change(LectureChange::SetWords("Mine.".to_owned()));
     tab.change(LectureChange::ShowSentence(true));
-    assert_says(lines(&tab).1, "write succeeds");
+    assert_says(lines(&tab).1, "The read gets");
 }
 
 #[test]

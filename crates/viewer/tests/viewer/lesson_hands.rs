@@ -215,9 +215,7 @@ fn the_ring_marks_a_read_that_goes_back_and_the_one_replica_that_has_the_write()
         press_forward(&mut tab);
     }
     crate::ring::assert_shows(&tab, &["Ben read", "Cy read", "older than"]);
-    let written: Vec<bool> =
-        tab.model().snapshot.ring.holders.iter().map(|holder| holder.has_write).collect();
-    assert_eq!(written, [true, false, false]);
+    assert_eq!(tab.model().snapshot.ring.quorums.write.nodes, [NodeId(0)]);
 }
 
 #[test]

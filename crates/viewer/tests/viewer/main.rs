@@ -56,6 +56,7 @@ mod predictions;
 mod presenting;
 mod puzzles;
 mod questions;
+mod quorums;
 mod random_user;
 mod reloading;
 mod requests;

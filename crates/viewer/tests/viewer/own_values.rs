@@ -1,6 +1,6 @@
 //! A lecture with the teacher's own values and histories, in place of the app's colours.
 
-use ringside_lab::{Command, Endpoint, Instant, NodeId, Operation, Person};
+use ringside_lab::{Command, Endpoint, Instant, MessageKind, Operation, Person};
 use ringside_viewer::drawing::scene::{Rect, Size};
 use ringside_viewer::guide::ShownCaption;
 use ringside_viewer::pictures::scene_of;
@@ -162,12 +162,10 @@ fn a_write_on_fallbacks_is_not_credited_to_the_replicas() {
     assert!(tab.write_at(D, "milk").ok);
     tab.send(Command::Restart(A));
     assert_says(tab.caption(), "Only D and E have milk, as hints.");
-    let holders = tab.model().snapshot.ring.holders.clone();
-    let written = holders.iter().filter(|holder| holder.has_write).map(|holder| holder.node);
-    assert_eq!(written.collect::<Vec<NodeId>>(), [D, E]);
+    assert_eq!(tab.model().snapshot.ring.quorums.write.nodes, [D, E]);
     let groups = scene_of(&tab.viewer, STAGE).unwrap().groups;
-    let cards = groups.iter().filter_map(|group| group.key.strip_prefix("card ")?.chars().next());
-    assert_eq!(cards.collect::<String>(), "ABCDE");
+    let labels = groups.iter().filter_map(|group| group.key.strip_prefix("label ")?.chars().next());
+    assert_eq!(labels.collect::<String>(), "ABCED");
 }
 
 #[test]
@@ -181,7 +179,7 @@ fn the_way_from_a_person_to_any_node_avoids_the_other_people() {
         for (person, other) in [(ann, ben), (ben, ann)] {
             let client = Endpoint::Client(person.person.unwrap().client());
             for node in [A, B, C, D, E] {
-                let route = ring.route(client, Endpoint::Node(node)).unwrap();
+                let route = ring.route(MessageKind::Request, client, Endpoint::Node(node)).unwrap();
                 let mut spots = (0..50).map(|step| Rect {
                     centre: route.at(f64::from(step) / 50.0),
                     width: 1.0,

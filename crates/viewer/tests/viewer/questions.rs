@@ -43,7 +43,7 @@ fn where_does_another_key_live() {
     let mut tab = free_play();
     tab.type_key("fruit");
     assert_says(tab.caption(), "its replicas: D, E and A.");
-    assert_shows(&tab, &["key fruit"]);
+    assert_shows(&tab, &["key “fruit”"]);
 }
 
 #[test]

@@ -36,13 +36,26 @@ fn the_opening_says_what_this_is_and_where_the_key_lives_and_is_stale_within_24_
     assert_says(tab.caption(), "This database runs on five computers");
     tab.wait_ms(9_000);
     assert_says(tab.caption(), "The next 3 nodes clockwise are its replicas: A, B and C.");
-    assert_shows(&tab, &["key colour", "replica"]);
+    assert_shows(&tab, &["key “colour”", "1", "2", "3"]);
     tab.wait_until(|model| !model.playing);
     assert!(tab.real_time_ms() < 24_000.0, "{}", tab.real_time_ms());
-    assert_shows(&tab, &["Ben read", "stale: missed", "stale", "coordinator", "has R = 1"]);
+    assert_shows(
+        &tab,
+        &[
+            "Ben read",
+            "stale: missed",
+            "stale",
+            "C coordinates: 1 of 1 answer",
+            "write quorum",
+            "read quorum",
+        ],
+    );
     assert_says(tab.scene().description, "A and B (replica): yellow. C (replica, stale): blue.");
     let messages = moving_layer_of(&tab.viewer, &tab.scene()).messages;
-    assert_eq!(messages.iter().map(|message| &message.word).collect::<Vec<_>>(), ["write", "", ""]);
+    assert_eq!(
+        messages.iter().map(|message| &message.word).collect::<Vec<_>>(),
+        ["on its way", "?", "?"]
+    );
 }
 
 #[test]
@@ -56,7 +69,7 @@ fn the_votes_keep_what_a_replica_answered_before_it_changed() {
     tab.play_for_ms(300);
     assert_says(
         tab.scene().description,
-        "A, B and C (replica): yellow [A:2]. The coordinator C needs R = 1. Votes: C (blue) 2 ms.",
+        "C (replica, was blue): yellow [A:2]. The coordinator C needs R = 1. Votes: C (blue) 2 ms.",
     );
 }
 
@@ -81,7 +94,7 @@ fn three_sides_have_three_people_whose_writes_are_three_siblings() {
 }
 
 #[test]
-fn a_fallback_has_a_card_and_a_clock_with_a_gap_says_what_it_saw() {
+fn a_fallback_has_a_label_and_a_clock_with_a_gap_says_what_it_saw() {
     let mut tab = free_play();
     tab.send(Command::Crash(B));
     tab.send(Command::Crash(C));
@@ -89,7 +102,7 @@ fn a_fallback_has_a_card_and_a_clock_with_a_gap_says_what_it_saw() {
     tab.send(Message::SwitchMechanism(Mechanism::SloppyQuorum, true));
     assert!(tab.write_at(A, "green").ok);
     tab.play_for_ms(200);
-    assert_shows(&tab, &["A:3, saw A:1", "down", "fallback: hint for B", "fallback: hint for C"]);
+    assert_shows(&tab, &["A:3, saw A:1", "down", "hint: keeps it for B", "hint: keeps it for C"]);
     let walk: Vec<NodeId> =
         tab.model().snapshot.ring.walk.iter().map(|step| step.token.node).collect();
     assert_eq!(walk, [A, B, C, D, E]);
@@ -99,7 +112,7 @@ fn a_fallback_has_a_card_and_a_clock_with_a_gap_says_what_it_saw() {
 }
 
 #[test]
-fn a_card_shows_what_orders_the_versions() {
+fn a_label_shows_what_orders_the_versions() {
     let mut tab = free_play();
     tab.change_settings(|settings| settings.versions.order = Order::LastWriteWins);
     assert_shows(&tab, &["12:00:00.002"]);
@@ -192,7 +205,7 @@ fn a_dragged_line_cuts_off_the_smaller_side_and_stays_where_it_was_drawn() {
 #[test]
 fn a_step_can_hide_the_clocks_the_walk_and_the_shares() {
     for (lens, hidden, text) in
-        [("ring", "clocks", "[A:1]"), ("ring", "walk", "replica"), ("ranges", "shares", "%")]
+        [("ring", "clocks", "[A:1]"), ("ring", "walk", "[A:1]"), ("ranges", "shares", "%")]
     {
         let shows_text = |hide: &[&str]| {
             let mut tab = Tab::first_visit();
@@ -223,6 +236,6 @@ fn only_a_one_way_cut_has_an_arrow() {
             let shapes = scene.groups.iter().flat_map(|group| &group.shapes);
             shapes.filter(|shape| matches!(shape, Shape::Path(paint, path) if *paint == wanted && !path.is_empty())).count()
         };
-        assert_eq!((count(Paint::Broken), count(Paint::Bad)), (1, arrow_count));
+        assert_eq!((count(Paint::Lost), count(Paint::Bad)), (1, arrow_count));
     }
 }

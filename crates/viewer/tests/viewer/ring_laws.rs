@@ -29,15 +29,17 @@ use ringside_viewer::{LayoutMessage, Mechanism, Message, Shortcut, ViewModel};
 
 use crate::harness::{Browser, Tab};
 use crate::pictures::{assert_has_few_words, assert_no_text_is_hidden};
+use crate::quorums::assert_request_is_drawn;
 
 /// The sizes of the ring's scene at 1366x768, and at 390x844 with a band and without one.
 const SIZES: [Size; 3] = [
-    Size { width: 913.0, height: 469.0 },
+    Size { width: 800.0, height: 470.0 },
     Size { width: 482.0, height: 570.0 },
     Size { width: 482.0, height: 380.0 },
 ];
-/// The size on Stage at 1280x720.
-const STAGE_SIZE: Size = Size { width: 739.0, height: 365.0 };
+/// The sizes on Stage at 1280x720, alone and beside a panel.
+const STAGE_SIZES: [Size; 2] =
+    [Size { width: 1036.0, height: 445.0 }, Size { width: 739.0, height: 365.0 }];
 /// The variable that makes a process check the German pictures.
 const GERMAN_VARIABLE: &str = "RINGSIDE_TEST_IN_GERMAN";
 
@@ -76,16 +78,22 @@ fn check_ring(tab: &mut Tab, context: &str) {
                 );
             }
             if picture.model.selection.hides(RingDetail::Walk) {
-                let has_card = scene.groups.iter().any(|group| group.key.starts_with("card "));
-                assert!(!has_card && picture.texts_of("walk").is_empty(), "{context}: not hidden");
+                let names = ["label ", "arrow ", "write quorum ", "read quorum "];
+                let tells = |key: &str| names.iter().any(|name| key.starts_with(name));
+                let tells_replicas = scene.groups.iter().any(|group| tells(&group.key));
+                assert!(
+                    !tells_replicas && picture.texts_of("walk").is_empty(),
+                    "{context}: not hidden"
+                );
             } else if !shows_ranges {
                 picture.the_walk_names_the_preference_list();
-                picture.each_card_equals_its_disk();
+                picture.each_label_equals_its_disk();
+                assert_request_is_drawn(tab, &scene, &context);
             }
         };
         SIZES.into_iter().for_each(|size| check(tab, size));
         tab.send(LayoutMessage::ToggleStage);
-        check(tab, STAGE_SIZE);
+        STAGE_SIZES.into_iter().for_each(|size| check(tab, size));
         tab.send(LayoutMessage::ToggleStage);
     }
 }
@@ -129,8 +137,9 @@ impl Picture<'_> {
                 let gap = other.disc.centre.distance(disc.centre) - other.disc.radius - disc.radius;
                 assert!(gap > 0.0, "{context}: {node:?} covers {other:?}");
             }
-            let own = self.texts_of(&format!("node {}", node.node));
+            let mut own = self.texts_of(&format!("node {}", node.node));
             assert_eq!(own.len(), usize::from(node.has_disc()), "{context}: the name of {node:?}");
+            own.extend(self.texts_of(&format!("count of {}", node.node)));
             for (text, area) in scene.texts().filter(|(text, _)| !own.contains(text)) {
                 assert!(!disc.overlaps(area), "{context}: {text:?} covers {node:?}");
             }
@@ -245,11 +254,11 @@ impl Picture<'_> {
         }
     }
 
-    fn each_card_equals_its_disk(&self) {
+    fn each_label_equals_its_disk(&self) {
         let Self { scene, lab, context, .. } = self;
         let snapshot = &self.model.snapshot;
         let key = lab.key(self.model.selection.shown_key().expect("a key is selected"));
-        let mut without_card = 0;
+        let mut without_label = 0;
         for holder in &snapshot.ring.holders {
             let disk = lab.cluster().node(holder.node).expect("a node").disk;
             let mut stored = disk.get(&key).cloned().unwrap_or_default();
@@ -261,33 +270,32 @@ impl Picture<'_> {
             let values: Vec<Option<&str>> =
                 stored.iter().map(|version| Some(version.value.as_ref()?.as_str())).collect();
             assert_eq!(holder.values(), values, "{context}");
-            let card = scene.groups.iter().find_map(|group| {
+            let label = scene.groups.iter().find_map(|group| {
                 let (name, _) = group.key.rsplit_once(" at ")?;
-                let mut nodes = name.strip_prefix("card ")?.split(", ");
+                let mut nodes = name.strip_prefix("label ")?.split(", ");
                 nodes.any(|node| node == holder.node.to_string()).then_some((name, group))
             });
-            let Some((name, group)) = card else {
-                without_card += 1;
+            let Some((name, group)) = label else {
+                without_label += 1;
                 continue;
             };
-            // The votes stand below a line.
-            let holding = group.shapes.iter().take_while(|shape| !matches!(shape, Shape::Path(..)));
-            let marks = holding.filter_map(|shape| {
+            let marks = group.shapes.iter().filter_map(|shape| {
                 if let Shape::Value(mark, _) = shape { Some(mark.clone()) } else { None }
             });
             let expected = values
                 .iter()
                 .take(3)
                 .map(|value| value.map(|value| snapshot.value_marks.mark_of(value)));
-            assert!(marks.eq(expected), "{context}: the marks of {name}");
+            // The node's disc has the mark of a single value.
+            let is_right = values.len() == 1 || marks.take(expected.len()).eq(expected);
+            assert!(is_right, "{context}: the marks of {name}");
             let texts = self.texts_of(name);
             let says = |whole: &str| {
                 texts.iter().any(|text| text.content == whole || stands_for(&text.content, whole))
             };
             if let ([Some(value)], [version]) = (&values[..], &holder.versions[..]) {
-                let is_wrapped = texts
-                    .iter()
-                    .any(|text| value.strip_prefix(text.content.as_str()).is_some_and(says));
+                let rests = texts.iter().filter_map(|text| value.strip_prefix(&text.content));
+                let is_wrapped = rests.map(str::trim_start).any(says);
                 assert!(
                     is_wrapped || says(&client_text(value)),
                     "{context}: {name} lacks {value}: {texts:?}"
@@ -299,10 +307,10 @@ impl Picture<'_> {
             }
         }
         let count = self
-            .texts_of("leaders")
+            .texts_of("more labels")
             .first()
             .map(|text| text.content.replace(|letter: char| !letter.is_ascii_digit(), ""));
-        assert_eq!(count, (without_card > 0).then(|| without_card.to_string()), "{context}");
+        assert_eq!(count, (without_label > 0).then(|| without_label.to_string()), "{context}");
     }
 }
 
@@ -404,9 +412,9 @@ impl Dice {
     }
 
     fn scenario(&mut self) -> Scenario {
-        let max_nodes = self.one_of(&[6, 8, 14, 30, 100]);
+        let max_nodes = self.one_of(&[6, 8, 12, 12, 30, 100]);
         let nodes = max_nodes - self.below(max_nodes);
-        let n = self.one_of(&[1, 2, 3, 3, 3, 3, 5, 9]).min(nodes);
+        let n = self.one_of(&[1, 2, 3, 3, 3, 4, 5, 7, 9]).min(nodes);
         let tokens = match self.one_of(&[0, 0, 1, 1, 2, 8, 8, 256]) {
             0 => Tokens::evenly_spaced(nodes),
             count => Tokens::Random(count),
@@ -432,6 +440,14 @@ impl Dice {
         if nodes > 3 && self.below(6) == 0 {
             scenario.network.regions =
                 Some(Regions { count: 2 + self.below(2), apart: Duration::from_ms(20) });
+        }
+        if scenario.network.regions.is_none()
+            && partitions.is_none()
+            && nodes >= 3
+            && self.below(5) == 0
+        {
+            let racks = (0..100).map(|node| node % 3).collect();
+            scenario.cluster.placement = Some(Placement { replicas: vec![n], racks });
         }
         if self.below(5) == 0 {
             scenario.store.versions.order = Order::LastWriteWins;

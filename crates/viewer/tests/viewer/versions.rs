@@ -268,10 +268,8 @@ fn the_worst_case_after_a_conflict_is_a_read_that_misses_the_rarer_sibling() {
     let mut tab = written_on_both_sides();
     tab.send(Command::Heal);
     let ring = tab.model().snapshot.ring.clone();
-    assert!(ring.is_worst_case);
-    let written = ring.holders.iter().filter(|holder| holder.has_write);
-    let marks: Vec<_> = written.map(|holder| (holder.node, holder.counted_for_read)).collect();
-    assert_eq!(marks, [(C, false)]);
+    assert!(ring.answer.is_none());
+    assert_eq!((&ring.quorums.write.nodes[..], ring.quorums.in_both()), (&[C][..], Vec::new()));
 }
 
 #[test]

@@ -280,7 +280,7 @@ fn placed_tokens_and_keys_have_the_numbers_of_the_scenario() {
     tab.type_key("jack");
     let texts = scene_texts(&tab.scene());
     assert!(
-        ["key jack: 168", "100", "300", "500"]
+        ["key “jack”: 168", "100", "300", "500"]
             .iter()
             .all(|number| texts.iter().any(|word| word == number)),
         "{texts:?}"

@@ -77,7 +77,7 @@ fn a_failed_write_has_waited_for_the_whole_timeout() {
     assert_says(tab.caption(), "The request waited in vain for C.");
     assert_says(tab.scene().description, "Ann got an error. (after 504 ms).");
     let wait = tab.model().snapshot.ring.answer.clone().and_then(|answer| answer.wait);
-    assert_eq!(wait.map(|wait| wait.timeout_share), Some(1.0));
+    assert_eq!(wait.map(|wait| (wait.is_notable, wait.timeout_share)), Some((true, None)));
 }
 
 #[test]
@@ -105,8 +105,9 @@ fn under_a_strict_quorum_a_hint_has_no_slot_and_is_not_waited_for() {
                 ring.answer.as_ref().and_then(|answer| Some(answer.votes.as_ref()?.asked)),
                 Some(3)
             );
-            let written = ring.holders.iter().filter(|holder| holder.has_write);
-            assert_eq!(written.map(|holder| holder.node).collect::<Vec<_>>(), [A, B]);
+            let mut written = ring.quorums.write.nodes.clone();
+            written.sort();
+            assert_eq!(written, [A, B]);
             assert!(ring.holders.iter().any(|holder| holder.hints_for == [C]));
         }
     }

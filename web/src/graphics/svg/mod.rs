@@ -29,8 +29,9 @@ const MARGIN: f64 = 24.0;
 const CROPPED_MARGIN: f64 = 10.0;
 /// The elements that make up the content of a picture. A table is not cropped.
 const CONTENT: &str = "svg > *, .chart-picture > canvas";
-/// The controls that do not belong in a picture. A table's buttons and a picker's hold the picture's own text.
-const CONTROLS: &str = "button:not(td > *, th > *, .picker-button), .view-tools, select, progress";
+/// The controls that do not belong in a picture. A table's buttons, a picker's and the messages in flight are its content.
+const CONTROLS: &str =
+    "button:not(td > *, th > *, .picker-button, .message), .view-tools, select, progress";
 
 /// Exports an element and its descendants as SVG, with a margin and the given texts.
 pub(crate) fn export_svg(element: &Element, texts: &PictureTexts) -> String {

@@ -151,7 +151,7 @@ fn save_picture(runtime: Runtime, element: &Element, as_png: bool, name: String)
     });
 }
 
-/// Returns the caption that is on the screen, and N, R and W.
+/// Returns the caption that is on the screen, and N, R and W with the rule that the side column states.
 fn picture_texts(model: &ViewModel) -> PictureTexts {
     let snapshot = &model.snapshot;
     let Caption { headline, detail } = match &model.caption {
@@ -161,7 +161,9 @@ fn picture_texts(model: &ViewModel) -> PictureTexts {
         ShownCaption::Picture(caption) => caption.clone(),
         other => Caption::new(other.to_string(), ""),
     };
-    PictureTexts { headline, detail, settings: snapshot.describe_quorum() }
+    let rule = model.overlap_rule().filter(|_| model.has_quorum_panel);
+    let rule = rule.map_or_default(|rule| format!(". {}", rule.describe()));
+    PictureTexts { headline, detail, settings: snapshot.describe_quorum() + &rule }
 }
 
 /// An element of which there can be a picture.

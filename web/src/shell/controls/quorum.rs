@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use ringside_lab::format::overlap_sums;
 use ringside_lab::guarantees::{CentresGuarantee, ReadGuarantee, Strength};
 use ringside_lab::views::ring::RingFrame;
 use ringside_lab::{Command, Level, Levels, MAX_NODES, Quorum};
@@ -151,13 +152,8 @@ pub(crate) fn QuorumPanel(props: &QuorumControls) -> Html {
 
 /// Renders whether R + W > N, in letters and in numbers.
 fn inequality(quorum: Quorum) -> Html {
-    let sign = if quorum.r() + quorum.w() > quorum.n() { '>' } else { '≤' };
-    html! {
-        <p class="inequality">
-            <span>{ format!("R + W {sign} N") }</span>{ " " }
-            <span>{ format!("{} + {} {sign} {}", quorum.r(), quorum.w(), quorum.n()) }</span>
-        </p>
-    }
+    let [letters, numbers] = overlap_sums(quorum);
+    html! { <p class="inequality"><span>{ letters }</span>{ " " }<span>{ numbers }</span></p> }
 }
 
 /// Renders the choices of the consistency levels. `R` or `W` is shown while there is no level, and any replicas count.

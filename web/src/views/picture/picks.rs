@@ -14,7 +14,7 @@ pub(crate) struct PicksProps {
     pub(crate) drawn: DrawnScene,
 }
 
-/// A thing can have several areas, such as a node and its card. The keyboard stops only at the first.
+/// A thing can have several areas, such as a node and its label. The keyboard stops only at the first.
 #[component]
 pub(crate) fn Picks(PicksProps { drawn }: &PicksProps) -> Html {
     let runtime = use_runtime();

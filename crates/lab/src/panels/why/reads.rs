@@ -23,10 +23,8 @@ impl Explainer<'_> {
             .unconfirmed_write()
             .map(|(write, why)| sentences::unconfirmed_write(&write_name(write), why));
         let has_siblings = result.len() > 1 && result.is_live();
-        // For a read that returned siblings and is not stale, explain the returned siblings and ignore a missed write.
-        let missed = analysis.missed_write().filter(|_| analysis.is_stale() || !has_siblings);
         let mut reasons = Vec::new();
-        if let Some(missed) = missed {
+        if let Some(missed) = analysis.explaining_missed_write() {
             reasons = self.missed_write_reasons(missed);
             reasons.extend(unconfirmed);
         } else if analysis.is_stale() {

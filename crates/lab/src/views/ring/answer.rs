@@ -8,7 +8,7 @@ use ringside_store::{Duration, Level, NodeId, Operation, RequestId};
 use super::requests::OperationContext;
 use super::wait::Wait;
 use crate::format::Person;
-use crate::frame::{OperationFrame, ReplicaProgress, ReplicaRequest, Vote};
+use crate::frame::{OperationFrame, ReplicaProgress, ReplicaRequest, VersionFrame, Vote};
 use crate::lab::Lab;
 use crate::observers::OperationRecord;
 
@@ -65,6 +65,8 @@ pub struct Votes {
     pub quorum_text: String,
     /// The number of nodes that were asked.
     pub asked: usize,
+    /// Whether the votes are acknowledgements of a write, and not answers to a read.
+    pub are_of_write: bool,
 }
 
 /// The vote of one node.
@@ -87,18 +89,28 @@ pub enum VoteContent {
     Digest,
     /// The node has answered with these values. `None` is a tombstone.
     Values(Vec<Option<String>>),
+    /// The answer came after the read was over, so the coordinator has not looked at it.
+    Ignored,
+}
+
+impl VoteContent {
+    pub(super) fn of(replica: &ReplicaProgress) -> Self {
+        match replica.request_kind {
+            ReplicaRequest::Write | ReplicaRequest::Hint => Self::Acknowledgement,
+            _ if replica.is_answer_known => Self::Values(values_of(&replica.versions)),
+            ReplicaRequest::Digest | ReplicaRequest::DigestThenVersions => Self::Digest,
+            ReplicaRequest::Versions => Self::Ignored,
+        }
+    }
+}
+
+pub(super) fn values_of(versions: &[VersionFrame]) -> Vec<Option<String>> {
+    versions.iter().map(|version| version.value.clone()).collect()
 }
 
 impl CastVote {
     fn of(replica: &ReplicaProgress, after: Duration) -> Self {
-        let content = match replica.request_kind {
-            ReplicaRequest::Write | ReplicaRequest::Hint => VoteContent::Acknowledgement,
-            _ if replica.digest_at.is_some() && replica.versions.is_empty() => VoteContent::Digest,
-            _ => VoteContent::Values(
-                replica.versions.iter().map(|version| version.value.clone()).collect(),
-            ),
-        };
-        Self { node: replica.node, content, after }
+        Self { node: replica.node, content: VoteContent::of(replica), after }
     }
 }
 
@@ -106,28 +118,20 @@ impl Votes {
     fn of(lab: &Lab, operation: &OperationFrame) -> Self {
         let voters = operation.voters();
         let counted = operation.counted_votes.iter().filter_map(|vote| {
-            let replica = operation.replicas.iter().find(|replica| replica.node == vote.node)?;
-            Some(CastVote::of(replica, vote.at.since(operation.invoked)))
+            Some(CastVote::of(operation.replica(vote.node)?, vote.at.since(operation.invoked)))
         });
         let mut surplus = Vec::new();
         for replica in operation.replicas.iter().filter(|replica| !voters.contains(&replica.node)) {
             let (Vote::Counted(at) | Vote::NotNeeded(at) | Vote::Late(at)) = replica.vote else {
                 continue;
             };
-            let vote = CastVote::of(replica, at.since(operation.invoked));
-            // The journal does not have the values of an answer that the coordinator ignored.
-            if vote.content != VoteContent::Values(Vec::new()) {
-                surplus.push(vote);
-            }
+            surplus.push(CastVote::of(replica, at.since(operation.invoked)));
         }
         sort_by_key(&mut surplus, |vote| vote.after);
         let quorum = lab.cluster().quorum();
         let needed = operation.needed;
-        // An operation on a register reads in one round, and writes in another.
-        let is_writing = operation.replicas.iter().any(|replica| {
-            matches!(replica.request_kind, ReplicaRequest::Write | ReplicaRequest::Hint)
-        });
-        let (letter, size) = if is_writing { ('W', quorum.w()) } else { ('R', quorum.r()) };
+        let are_of_write = operation.is_in_write_round();
+        let (letter, size) = if are_of_write { ('W', quorum.w()) } else { ('R', quorum.r()) };
         Self {
             counted: counted.collect(),
             surplus,
@@ -140,6 +144,7 @@ impl Votes {
                 needed.to_string()
             },
             asked: operation.replicas.len(),
+            are_of_write,
         }
     }
 }
@@ -190,7 +195,7 @@ impl OperationContext<'_> {
             person,
             votes: operation.coordinator.map(|_| Votes::of(lab, operation)),
             is_waiting: outcome.is_none(),
-            wait: self.shows_times.then(|| Wait::of(lab, &self.analysis.operation)),
+            wait: self.shows_times.then(|| Wait::of(lab, &self.analysis.operation, operation)),
             verb: verb(&self.analysis.operation),
             values: match outcome {
                 Some(outcome) if !outcome.ok => None,

@@ -9,13 +9,13 @@ use ringside_store::{Instant, NodeId};
 
 use super::changes::change_caption;
 use super::changes::has_caption;
-use super::changes::idle_caption;
+use super::changes::{idle_caption, quorum_sizes_caption};
 use super::handled::describe_handled_message;
 use super::holdings::ReplicaVersions;
 use super::join::Join;
 use super::join::join_progress;
 use super::repairs::Repair;
-use super::repairs::last_repair;
+use super::repairs::recent_repairs;
 use super::repairs::repairs_under_way;
 use crate::format::{first_few, list, short_key, short_value};
 use crate::frame::{Frame, OperationFrame};
@@ -76,6 +76,8 @@ pub enum Narration {
     WithoutTimes,
     /// Requests and repairs only, because the user has picked the key after the last change.
     WithoutChanges,
+    /// Only the sizes of the quorums, because the user has asked how they overlap.
+    Overlap,
 }
 
 /// The kind of a caption's subject. The app receives this in place of the whole `CaptionSubject`.
@@ -102,6 +104,8 @@ pub(super) enum CaptionSubject<'run> {
     Join(Join),
     /// A change to the cluster, with its journal entry.
     Change(&'run Entry, &'run Intervention),
+    /// The sizes of the quorums.
+    Overlap,
     /// Nothing is happening.
     Idle,
 }
@@ -115,6 +119,11 @@ impl CaptionSubject<'_> {
     /// Returns the repair that the operation caused, if the subject is an operation.
     pub(super) const fn caused_repair(&self) -> Option<Repair> {
         if let Self::Operation(_, repair) = self { *repair } else { None }
+    }
+
+    /// Whether the subject is the choice of N, R and W.
+    pub(super) const fn is_choice_of_quorums(&self) -> bool {
+        matches!(self, Self::Overlap | Self::Change(_, Intervention::Quorum(_)))
     }
 
     /// Returns the time of a person's request, or of a change that the user has made.
@@ -139,7 +148,7 @@ impl CaptionSubject<'_> {
             {
                 Topic::UnnoticedFault
             }
-            Self::Change(..) | Self::Idle => Topic::Cluster,
+            Self::Change(..) | Self::Overlap | Self::Idle => Topic::Cluster,
         }
     }
 }
@@ -157,6 +166,9 @@ pub(super) fn choose_subject<'run>(
     operation: Option<&'run OperationFrame>,
     narration: Narration,
 ) -> CaptionSubject<'run> {
+    if narration == Narration::Overlap {
+        return CaptionSubject::Overlap;
+    }
     let ended_at = match operation {
         Some(in_progress @ OperationFrame { outcome: None, .. }) => {
             return CaptionSubject::Operation(in_progress, None);
@@ -185,8 +197,10 @@ pub(super) fn choose_subject<'run>(
         };
         let repair_under_way =
             repairs_under_way(lab, replica_versions, operation).into_iter().find(is_relevant);
-        repair_under_way
-            .or_else(|| last_repair(lab, &replica_versions.key, &is_recent, &is_relevant))
+        repair_under_way.or_else(|| {
+            let repairs = recent_repairs(lab, &replica_versions.key, &is_recent);
+            repairs.map(|(_, repair)| repair).find(is_relevant)
+        })
     } else {
         None
     };
@@ -207,7 +221,7 @@ pub(super) fn choose_subject<'run>(
 }
 
 /// Returns the latest change to the cluster that has a caption, unless that change happened before `since`.
-fn last_change(lab: &Lab, since: Instant) -> Option<(&Entry, &Intervention)> {
+pub(super) fn last_change(lab: &Lab, since: Instant) -> Option<(&Entry, &Intervention)> {
     let mut entries = lab.interventions().rev().take_while(|entry| entry.at >= since);
     entries.find_map(|entry| match &entry.kind {
         EntryKind::Intervention(change) if has_caption(lab, entry, change) => Some((entry, change)),
@@ -248,6 +262,7 @@ pub(super) fn cluster_caption(
         CaptionSubject::Change(entry, change) => {
             change_caption(lab, frame, replica_versions, entry, change)
         }
+        CaptionSubject::Overlap => quorum_sizes_caption(lab, frame, replica_versions),
         CaptionSubject::Idle | CaptionSubject::Operation(..) => idle_caption(lab, replica_versions),
     };
     Caption {

@@ -149,6 +149,14 @@ fn quorum_caption(lab: &Lab, frame: &Frame, replica_versions: &ReplicaVersions) 
     if let Some(caption) = larger_n_caption(lab, key).or_else(|| smaller_n_caption(lab, key)) {
         return caption.about_key(lab, key.name());
     }
+    quorum_sizes_caption(lab, frame, replica_versions)
+}
+
+pub(super) fn quorum_sizes_caption(
+    lab: &Lab,
+    frame: &Frame,
+    replica_versions: &ReplicaVersions,
+) -> Caption {
     Caption::new(
         text!(
             "A write waits for {w} of {n} replicas, and a read for {r}.",

@@ -22,11 +22,8 @@ pub struct HolderFrame {
     pub hints_for: Vec<NodeId>,
     /// How the versions compare with those of the other holders, or `None` if the node lacks nothing.
     pub divergence: Option<Divergence>,
-    /// If the selected operation is a write, whether the node has that write. If the operation is a read, whether the
-    /// node had the latest write at the time of the read.
-    pub has_write: bool,
-    /// Whether the node's answer counted towards the read's quorum.
-    pub counted_for_read: bool,
+    /// The values that the node held before the shown repair, if one has changed it. `None` is a tombstone.
+    pub former_values: Option<Vec<Option<String>>>,
     siblings: Siblings,
 }
 
@@ -75,11 +72,6 @@ impl Role {
 }
 
 impl HolderFrame {
-    /// Whether the node is a replica that both has the write and answered the read.
-    pub const fn is_in_both_quorums(&self) -> bool {
-        self.has_write && self.counted_for_read && self.role.is_replica()
-    }
-
     /// Lists the values that the node holds. `None` is a tombstone.
     pub fn values(&self) -> Vec<Option<&str>> {
         self.versions.iter().map(|version| version.value.as_deref()).collect()
@@ -123,6 +115,22 @@ pub(super) fn key_holders(
     holders
 }
 
+/// Adds a member that has a part in the picture, although it need not hold the key any more.
+pub(super) fn add_holder(
+    lab: &Lab,
+    key: &Key,
+    holders: &mut Vec<HolderFrame>,
+    node: NodeId,
+    role: Role,
+) {
+    if holders.iter().all(|holder| holder.node != node)
+        && let Some(view) = lab.cluster().node(node).filter(|_| !lab.cluster().is_gone(node))
+    {
+        holders.push(holder(lab, &view, key, role));
+        describe_versions(lab, holders);
+    }
+}
+
 fn holder(lab: &Lab, view: &NodeView<'_>, key: &Key, role: Role) -> HolderFrame {
     let mut siblings = view.disk.get(key).cloned().unwrap_or_default();
     let mut hints_for = Vec::new();
@@ -138,8 +146,7 @@ fn holder(lab: &Lab, view: &NodeView<'_>, key: &Key, role: Role) -> HolderFrame 
         versions: Vec::new(),
         hints_for,
         divergence: None,
-        has_write: false,
-        counted_for_read: false,
+        former_values: None,
         siblings,
     }
 }

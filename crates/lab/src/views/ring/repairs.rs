@@ -6,7 +6,7 @@ use ringside_language::text;
 use ringside_sim::{Contents, Endpoint, Entry, EntryKind, InFlight, MessageKind};
 use ringside_sorted::sort_by_key;
 use ringside_store::settings::ReadRepair;
-use ringside_store::{Event, Key, NodeId, RequestId};
+use ringside_store::{Event, Instant, Key, NodeId, RequestId};
 
 use super::caption::{Caption, list_nodes, list_sibling_values};
 use super::holdings::ReplicaVersions;
@@ -191,17 +191,16 @@ fn first_target(lab: &Lab, holder: NodeId, receiver: NodeId, key: &Key) -> Optio
     gone_target
 }
 
-/// Returns the latest completed step in a repair of `key`, among the steps that `is_relevant` accepts. The search
-/// goes backwards through the journal, and stops at the first entry that `is_recent` rejects.
-pub(super) fn last_repair(
+/// Lists the completed steps in repairs of `key` with their times, the latest first. The search goes backwards through the
+/// journal, and stops at the first entry that `is_recent` rejects.
+pub(super) fn recent_repairs(
     lab: &Lab,
     key: &Key,
     is_recent: &dyn Fn(&Entry) -> bool,
-    is_relevant: &dyn Fn(&Repair) -> bool,
-) -> Option<Repair> {
+) -> impl Iterator<Item = (Instant, Repair)> {
     let mut delivered_hints = Vec::new();
-    for entry in lab.journal(0..u64::MAX).rev().take_while(|entry| is_recent(entry)) {
-        let EntryKind::Node { node, event } = &entry.kind else { continue };
+    lab.journal(0..u64::MAX).rev().take_while(|entry| is_recent(entry)).filter_map(move |entry| {
+        let EntryKind::Node { node, event } = &entry.kind else { return None };
         let (kind, from, to) = match event {
             Event::Repaired { key: event_key, changed: true, .. } if event_key == key => {
                 (RepairKind::ReadRepaired, *node, *node)
@@ -225,19 +224,15 @@ pub(super) fn last_repair(
             }
             Event::HandedOff { key: event_key, cause, hint: true, .. } if event_key == key => {
                 delivered_hints.push(*cause);
-                continue;
+                return None;
             }
             Event::Exchanged { key: event_key, peer, changed: true, .. } if event_key == key => {
                 (RepairKind::Reconciled, *peer, *node)
             }
-            _ => continue,
+            _ => return None,
         };
-        let repair = Repair { kind, task: event.request()?, from, to };
-        if is_relevant(&repair) {
-            return Some(repair);
-        }
-    }
-    None
+        Some((entry.at, Repair { kind, task: event.request()?, from, to }))
+    })
 }
 
 impl ReplicaVersions {

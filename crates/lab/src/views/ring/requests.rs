@@ -22,7 +22,7 @@ use crate::format::{
     Person, capitalised, client_name, failed_write_rule, short_value, timestamp, update_clause,
     wait,
 };
-use crate::frame::{OperationFrame, Vote};
+use crate::frame::{OperationFrame, ReplicaProgress, Vote};
 use crate::lab::Lab;
 use crate::observers::{Anomaly, describe_anomalies};
 use crate::sentences::{cause_of_siblings, coordinator_fault, raised_quorum, sloppy_quorum};
@@ -419,23 +419,25 @@ impl OperationContext<'_> {
     fn fresh_read_caption(&self, value: &str) -> Caption {
         let voters = &self.analysis.voters;
         let nodes = list_nodes(voters);
-        // These nodes both have the write and answered the read, even if they are no replicas now.
-        let in_both_quorums = self
-            .holders
-            .iter()
-            .filter(|holder| holder.has_write && holder.counted_for_read)
-            .map(|holder| holder.node);
-        let in_both_quorums: Vec<NodeId> = in_both_quorums.collect();
+        let returned = self.operation.outcome.as_ref().map_or(&[][..], |outcome| &outcome.versions);
+        // A digest that did not match would have been replaced by a full answer.
+        let has_result = |replica: &ReplicaProgress| {
+            !replica.is_answer_known
+                || replica.versions.iter().any(|version| returned.contains(version))
+        };
+        let mut sources = voters.clone();
+        sources.retain(|node| self.operation.replica(*node).is_some_and(has_result));
+        ringside_sorted::sort_few(&mut sources);
         let detail = if let Some(comparison) = self.compare_timestamps() {
             comparison
         } else if !self.operation.anomalies.is_empty() {
             format!("{}.", capitalised(&describe_anomalies(&self.operation.anomalies)))
-        } else if in_both_quorums.is_empty() || in_both_quorums.len() == voters.len() {
+        } else if sources.is_empty() || sources.len() == voters.len() {
             text!("The answer came from {nodes}.")
         } else {
             text!(
                 "{nodes} answered. The newer value, from {shared}, wins.",
-                shared = list_nodes(&in_both_quorums)
+                shared = list_nodes(&sources)
             )
         };
         let headline = if self.operation.anomalies.contains(&Anomaly::BackwardRead) {

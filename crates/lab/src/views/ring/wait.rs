@@ -8,23 +8,28 @@ use super::caption::list_nodes;
 use super::requests::OperationContext;
 use crate::analysis::fault_history::faults_before;
 use crate::faults::Fault;
-use crate::frame::Vote;
+use crate::frame::{OperationFrame, Vote};
 use crate::lab::Lab;
 use crate::observers::OperationRecord;
+
+/// The share of the timeout after which a vote counts as missing, although it may still come.
+const OVERDUE_SHARE: f64 = 0.25;
 
 /// The time from a request to its answer, or to the present.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Wait {
     /// The time.
     pub time: Duration,
-    /// Its share of the request timeout, at most 1.
-    pub timeout_share: f64,
+    /// Its share of the request timeout, at most 1, while the request waits for a vote that is missing.
+    pub timeout_share: Option<f64>,
+    /// Whether the wait is the point of the request: a node was slow, the time ran out, or R or W has changed.
+    pub is_notable: bool,
     /// The client's previous wait for this kind of request with its quorum, such as `W = 2`, if that has changed since.
     pub previous: Option<(Duration, String)>,
 }
 
 impl Wait {
-    pub(super) fn of(lab: &Lab, request: &OperationRecord) -> Self {
+    pub(super) fn of(lab: &Lab, request: &OperationRecord, operation: &OperationFrame) -> Self {
         let time_of = |record: &OperationRecord| {
             record.returned.as_ref().map_or(lab.now(), |(end, _)| end.at).since(record.invoked.at)
         };
@@ -34,12 +39,24 @@ impl Wait {
                 && other.precedes(request)
         });
         let time = time_of(request);
+        let previous = previous
+            .map(|other| (time_of(other), quorum_of(lab, other)))
+            .filter(|(_, quorum)| *quorum != quorum_of(lab, request));
+        let share = (time.as_ms() / lab.scenario().cluster.request_timeout.as_ms()).min(1.0);
+        let lacking = usize::from(operation.needed).saturating_sub(operation.counted_votes.len());
+        let coming = operation.nodes_with_vote(&|vote| vote == Vote::Waiting).len();
+        let is_vote_missing = lacking > coming || (lacking > 0 && share > OVERDUE_SHARE);
+        let is_undecided = operation.outcome.is_none() && operation.decided_at.is_none();
+        let faults = faults_before(lab, request.invoked.number);
+        let mut involved =
+            operation.replicas.iter().map(|replica| replica.node).chain(operation.coordinator);
         Self {
             time,
-            timeout_share: (time.as_ms() / lab.scenario().cluster.request_timeout.as_ms()).min(1.0),
-            previous: previous
-                .map(|other| (time_of(other), quorum_of(lab, other)))
-                .filter(|(_, quorum)| *quorum != quorum_of(lab, request)),
+            timeout_share: (is_vote_missing && is_undecided).then_some(share),
+            is_notable: previous.is_some()
+                || share > OVERDUE_SHARE
+                || involved.any(|node| faults.holds(Fault::Slow(node))),
+            previous,
         }
     }
 }

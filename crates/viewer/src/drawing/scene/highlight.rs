@@ -22,6 +22,8 @@ pub(super) struct NamedShapes {
     /// `None` for shapes without which no thing can be read, such as a time axis. They never fade.
     name: Option<String>,
     indices: Range<usize>,
+    /// Whether a click on the shapes highlights the thing.
+    is_pickable: bool,
 }
 
 /// An area in which a click highlights a thing.
@@ -60,7 +62,14 @@ impl ShapeGroup {
 impl Scene {
     /// Says that the whole group that is being drawn belongs to a thing.
     pub(crate) fn name_group(&mut self, name: String) {
-        self.current_group().named.push(NamedShapes { name: Some(name), indices: 0..usize::MAX });
+        let shapes = NamedShapes { name: Some(name), indices: 0..usize::MAX, is_pickable: true };
+        self.current_group().named.push(shapes);
+    }
+
+    /// Keeps the group that is being drawn bright with a thing, which it shares with others.
+    pub(crate) fn brighten_with(&mut self, name: String) {
+        let shapes = NamedShapes { name: Some(name), indices: 0..usize::MAX, is_pickable: false };
+        self.current_group().named.push(shapes);
     }
 
     /// Returns the index of the next shape in the group that is being drawn.
@@ -71,13 +80,17 @@ impl Scene {
     /// Says that the shapes from `start` on, as far as they are drawn, belong to a thing.
     pub(crate) fn name_since(&mut self, start: usize, name: String) {
         let indices = start..self.next_shape();
-        self.current_group().named.push(NamedShapes { name: Some(name), indices });
+        self.current_group().named.push(NamedShapes {
+            name: Some(name),
+            indices,
+            is_pickable: true,
+        });
     }
 
     /// Keeps the shapes of the present group, as far as they are drawn, from fading.
     pub(crate) fn keep_bright(&mut self) {
         let indices = 0..self.next_shape();
-        self.current_group().named.push(NamedShapes { name: None, indices });
+        self.current_group().named.push(NamedShapes { name: None, indices, is_pickable: false });
     }
 
     /// Gives a thing a label that differs from its name, or an area that is larger than its shapes.
@@ -115,7 +128,9 @@ impl Scene {
     fn list_picks(&self, highlighted: &[String]) -> Vec<Pick> {
         let mut picks = self.labelled.clone();
         for group in self.groups.iter().filter(|group| !group.is_passing) {
-            for NamedShapes { name, indices } in &group.named {
+            for NamedShapes { name, indices, .. } in
+                group.named.iter().filter(|shapes| shapes.is_pickable)
+            {
                 if let Some((name, area)) = name.clone().zip(group.area_of(indices))
                     && self.labelled.iter().all(|pick| pick.name != name)
                 {

@@ -396,8 +396,13 @@ impl Scene {
 
 /// Returns the SVG path of the head of an arrow that points from `from` to `tip`.
 pub(crate) fn arrow_head(from: Point, tip: Point) -> String {
-    // `back` lies on the shaft, 11 units behind the tip. `across` is perpendicular to the shaft.
-    let back = tip.towards(from, 11.0 / tip.distance(from).max(1.0));
+    sized_arrow_head(from, tip, 11.0)
+}
+
+/// Like [`arrow_head`], for a head of this length. A paint with a fill makes it a triangle.
+pub(crate) fn sized_arrow_head(from: Point, tip: Point, length: f64) -> String {
+    // `back` lies on the shaft. `across` is perpendicular to the shaft.
+    let back = tip.towards(from, length / tip.distance(from).max(1.0));
     let across = Point::new((back.y - tip.y) * 0.55, (tip.x - back.x) * 0.55);
     let [left, right] =
         [1.0, -1.0].map(|side| svg_point(back.moved(side * across.x, side * across.y)));

@@ -53,7 +53,9 @@ pub(crate) enum GroupRole {
     /// The number that the walk gives to a replica.
     Count(NodeId),
     Node(NodeId),
-    Card(NodeId),
+    Label(NodeId),
+    /// The area of a quorum, or its name.
+    Quorum,
     /// Anything else that shows which nodes are the replicas.
     OfReplicas,
     MovedRanges,

@@ -36,10 +36,18 @@ pub enum Paint {
     Bad,
     /// A dashed red line: a partition, or the lane of a node that is down.
     Broken,
-    /// The mark beside a replica that has the write.
-    Written,
-    /// The mark beside a replica that has answered the read.
-    Read,
+    /// A thick line in ink.
+    Thick,
+    /// A grey line: a message that no quorum has counted.
+    Uncounted,
+    /// A thin red line: a lost message, or a link that carries none.
+    Lost,
+    /// A grey fill.
+    Grey,
+    /// The area of a write quorum in the pale tint of its value, or in grey.
+    WriteQuorum(Option<Hue>),
+    /// The dashed outline of a read quorum.
+    ReadQuorum,
     /// The wide pale band of tokens or ranges.
     Band,
     /// A range of that band in the tint of its owner, or in grey.
@@ -72,7 +80,7 @@ pub enum Paint {
     Track,
     /// The dark arc from a key over its replicas.
     Walk,
-    /// The dashed arc from there on to a fallback.
+    /// The thinner arc from there on to a fallback.
     WalkOn,
     /// The pale arc behind the nodes of a zone or a data centre.
     Group,
@@ -92,6 +100,8 @@ pub enum Paint {
     Fallback,
     /// The dashed red outline of a node that does not answer.
     Down,
+    /// A pale red fill with a red outline: such a node on the ring.
+    Stopped,
     /// A red fill.
     BadInk,
     /// A pale red fill.
@@ -134,7 +144,10 @@ impl Paint {
     pub const fn hue(self) -> Option<Hue> {
         match self {
             Self::Tint(hue) => Some(hue),
-            Self::OwnedBand(hue) | Self::MovedBand(hue) | Self::Owner(hue) => hue,
+            Self::OwnedBand(hue)
+            | Self::MovedBand(hue)
+            | Self::Owner(hue)
+            | Self::WriteQuorum(hue) => hue,
             _ => None,
         }
     }
@@ -148,8 +161,12 @@ impl Paint {
             Self::Dashed => "as-dashed",
             Self::Bad => "as-bad",
             Self::Broken => "as-broken",
-            Self::Written => "as-written",
-            Self::Read => "as-read",
+            Self::Thick => "as-thick",
+            Self::Uncounted => "as-uncounted",
+            Self::Lost => "as-lost",
+            Self::Grey => "as-grey",
+            Self::WriteQuorum(_) => "as-write-quorum",
+            Self::ReadQuorum => "as-read-quorum",
             Self::Band => "as-band",
             Self::OwnedBand(_) => "as-owned-band",
             Self::MovedBand(_) => "as-moved-band",
@@ -176,6 +193,7 @@ impl Paint {
             Self::Selected => "as-selected",
             Self::Fallback => "as-fallback",
             Self::Down => "as-down",
+            Self::Stopped => "as-stopped",
             Self::BadInk => "as-bad-ink",
             Self::BadShade => "as-bad-shade",
             Self::Surface => "as-surface",
@@ -249,6 +267,12 @@ impl Rect {
     pub(crate) fn contains(self, other: Self) -> bool {
         2.0 * (self.centre.x - other.centre.x).abs() + other.width <= self.width
             && 2.0 * (self.centre.y - other.centre.y).abs() + other.height <= self.height
+    }
+
+    /// Returns the rectangle moved as little as possible, so that it lies within `room`.
+    pub(crate) fn pushed_into(self, room: Self) -> Self {
+        let centres = Self::new(room.centre, room.width - self.width, room.height - self.height);
+        Self { centre: centres.grown(-0.5).nearest_to(self.centre), ..self }
     }
 
     /// Returns the point of the rectangle that is nearest to `point`.

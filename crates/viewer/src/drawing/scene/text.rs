@@ -105,6 +105,22 @@ impl TextStyle {
         let (start, rest) = value.split_at(end.unwrap_or(value.len()));
         (start, rest.trim_start())
     }
+
+    /// Breaks a sentence into lines of at most this width.
+    pub(crate) fn wrap(self, mut sentence: &str, width: f64) -> Vec<String> {
+        let mut lines = Vec::new();
+        while !sentence.is_empty() {
+            let (line, rest) = self.split_to_fit(sentence, width);
+            let line = line.trim_end();
+            lines.push(if self.width(line) <= width {
+                line.to_owned()
+            } else {
+                self.fit(line, width)
+            });
+            sentence = rest;
+        }
+        lines
+    }
 }
 
 impl Text {
@@ -139,6 +155,13 @@ impl Text {
 
     pub(crate) fn bad_if(self, is_bad: bool) -> Self {
         Self { tone: if is_bad { TextColour::Bad } else { self.tone }, ..self }
+    }
+
+    /// Counts the words of at least two letters.
+    pub(crate) fn word_count(&self) -> usize {
+        let is_word =
+            |word: &&str| word.chars().filter(|letter| letter.is_alphabetic()).count() > 1;
+        self.content.split(' ').filter(is_word).count()
     }
 
     /// Returns the area that the text takes.

@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use ringside_lab::Duration;
 use ringside_lab::format::capitalised;
+use ringside_lab::story::RingDetail;
 use ringside_language::text;
 use ringside_teaching::lecture::{Lecture, LecturePart, LectureStep};
 
@@ -328,7 +329,14 @@ fn edited_text(session: &Session) -> Option<&str> {
 /// Stops time, and records the present moment.
 fn record_now(session: &mut Session) -> Result<LectureStep, Notice> {
     session.pause_for_user();
-    record(session).map_err(|error| refusal(&error.to_string()))
+    let mut step = record(session).map_err(|error| refusal(&error.to_string()))?;
+    // The dots of the other keys distract a class. A later step takes over what she has ticked.
+    change_view(&mut step, |view| {
+        if !view.emphasis.hidden.contains(&RingDetail::OtherKeys) {
+            view.emphasis.hidden.push(RingDetail::OtherKeys);
+        }
+    });
+    Ok(step)
 }
 
 fn add_ready_part(session: &mut Session, draft: &mut Draft, link: &str) -> Result<(), Notice> {

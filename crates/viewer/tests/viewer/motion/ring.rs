@@ -47,7 +47,7 @@ fn the_deciding_vote_lands_and_lights_the_quorum_before_the_reply_leaves() {
     frames.extend(film(&mut tab));
     assert_appear_in_order(
         &frames,
-        &["coordinator needs W = 2", "W = 2 ✓", "coordinator has W = 2"],
+        &["A coordinates: 1 of 2 votes", "W = 2 ✓", "A coordinates: 2 of 2 votes"],
     );
     let lit = first(&frames, "W = 2 ✓").0;
     assert!(lit <= replied);

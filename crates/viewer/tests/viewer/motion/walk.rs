@@ -10,7 +10,7 @@ use super::{assert_motion_is_lawful, motion, texts};
 use crate::harness::{Browser, Tab};
 use crate::ring::free_play;
 
-/// Watches a motion to its end, and lists the cards, the numbers and the passing texts in the order in which they appear.
+/// Watches a motion to its end, and lists the labels, the numbers and the passing texts in the order in which they appear.
 fn watch(tab: &mut Tab) -> Vec<String> {
     assert_motion_is_lawful(tab);
     let mut seen = Vec::new();
@@ -19,8 +19,8 @@ fn watch(tab: &mut Tab) -> Vec<String> {
         for group in tab.scene().groups {
             let is_hidden_at = |ms| group.pose_at(ms).is_some_and(|pose| pose.opacity < 0.5);
             if is_hidden_at(0.0) && !is_hidden_at(elapsed_ms) && !keys.contains(&group.key) {
-                let card = group.key.split(" at ").next().filter(|name| name.starts_with("card"));
-                seen.extend(card.map(str::to_owned));
+                let label = group.key.split(" at ").next().filter(|name| name.starts_with("label"));
+                seen.extend(label.map(str::to_owned));
                 seen.extend(
                     texts(&group).filter(|_| group.is_passing || group.key.starts_with("count")),
                 );
@@ -59,7 +59,7 @@ fn a_new_key_flies_to_its_hash_and_the_walk_counts_its_replicas() {
     let position = tab.cluster().key.expect("a key").position;
     let mut expected = vec![format!("hash: {:.0}%", 100.0 * position), "0%".to_owned()];
     for (name, number) in replica_names(&tab, "pasta").iter().zip(1..) {
-        expected.extend([format!("{number}"), format!("card {name}")]);
+        expected.extend([format!("{number}"), format!("label {name}")]);
     }
     assert_eq!(seen, expected);
 }
@@ -108,7 +108,7 @@ fn the_walk_goes_on_or_back_when_n_changes() {
     tab.set_quorum(4, 1, 2);
     let [first, last] = traced(&tab);
     assert!(0.0 < first && first < last);
-    let fourth = format!("card {}", replica_names(&tab, "colour")[3]);
+    let fourth = format!("label {}", replica_names(&tab, "colour")[3]);
     assert_eq!(watch(&mut tab), ["4", &fourth], "the other numbers stay");
     tab.set_quorum(2, 1, 2);
     let [first, last] = traced(&tab);

@@ -106,7 +106,7 @@ fn a_zone_crashes_and_returns_as_one_action() {
         caption(&tab).detail,
         "Each key has one replica in each zone, so 2 are left for W = 2."
     );
-    assert!(tab.scene().texts().any(|(text, _)| text.content == "replica in zone 1"));
+    assert!(tab.scene().texts().any(|(text, _)| text.content == "in zone 1"));
     tab.send(Message::ActOnGroup(zone, GroupAction::Restart));
     assert_eq!(caption(&tab).headline, "Zone 3 is back.");
     tab.send(Message::Undo);

@@ -144,7 +144,7 @@ impl<'frame> Layout<'frame> {
             path.windows(2).filter(|step| events[step[0]].process == events[step[1]].process)
         {
             if let [Some(from), Some(to)] = [self.centre(step[0]), self.centre(step[1])] {
-                scene.line(Paint::Written, from, to);
+                scene.line(Paint::Thick, from, to);
             }
         }
         let area_of = |event: usize| {
@@ -173,7 +173,7 @@ impl<'frame> Layout<'frame> {
             let [.., before_tip, _, _, tip] = points[..] else { continue };
             let paint = match (path.is_empty(), path.windows(2).any(|step| step == message)) {
                 (true, _) => Paint::Strong,
-                (false, true) => Paint::Written,
+                (false, true) => Paint::Thick,
                 (false, false) => Paint::Line,
             };
             let corners: Vec<String> = points.iter().map(|point| svg_point(*point)).collect();

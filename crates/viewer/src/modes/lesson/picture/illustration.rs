@@ -67,10 +67,10 @@ fn quorums(scene: &mut Scene, n: u16, [r, w]: [Option<u16>; 2], is_answered: boo
         count!(n, "N = # replica", "N = # replicas"),
     );
     if let Some(w) = w {
-        set(scene, &written, Paint::Shade, -1.0, text!("Write: W = {w}"));
+        set(scene, &written, Paint::WriteQuorum(None), -1.0, text!("Write: W = {w}"));
     }
     if let Some(r) = r {
-        set(scene, &read, Paint::Strong, 1.0, text!("Read: R = {r}"));
+        set(scene, &read, Paint::ReadQuorum, 1.0, text!("Read: R = {r}"));
     }
     for index in 0..n {
         let is_shared = is_answered && written.contains(&index) && read.contains(&index);

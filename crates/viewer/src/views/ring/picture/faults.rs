@@ -1,12 +1,12 @@
 //! Partitions, and links that are cut or clogged.
 
-use ringside_lab::{Endpoint, NodeId};
+use ringside_lab::NodeId;
 use ringside_language::text;
 use ringside_sorted::sort_by;
 
 use super::{Boundary, Circle, RingLayout, RingPicture};
-use crate::drawing::Point;
 use crate::drawing::scene::{Paint, Rect, Text, TextStyle};
+use crate::drawing::{Point, svg_point};
 use crate::format;
 use crate::views::ring::picture::cuts::Cuts;
 
@@ -27,7 +27,7 @@ pub(super) fn side_badges(layout: &RingLayout) -> Vec<(Circle, usize)> {
     let discs = || layout.nodes.iter().filter(|node| node.has_disc());
     for node in discs().chain(layout.nodes.iter().filter(|node| !node.has_disc())) {
         let around = Circle { radius: node.disc.radius.max(7.0) + BADGE_RADIUS, ..node.disc };
-        let style = if layout.has_large_names { TextStyle::Huge } else { TextStyle::Bold };
+        let style = if layout.has_large_names { TextStyle::Huge } else { TextStyle::Large };
         let name = Rect::new(
             node.disc.centre.moved(0.0, -0.4 * node.disc.radius),
             style.width(&node.node.to_string()).min(2.0 * node.disc.radius - 9.0),
@@ -77,13 +77,12 @@ fn side_number(at: Point, side: usize) -> Text {
 }
 
 impl RingLayout {
-    /// Returns the ends of a partition's line. It separates nodes and not tokens, so it ends inside a band unless a person
-    /// stands outside.
+    /// Returns the ends of a partition's line. It separates nodes and not tokens, so it ends inside a band unless people
+    /// stand outside.
     pub(super) fn ends_of(&self, boundary: Boundary) -> [Point; 2] {
         if self.has_wide_band {
             boundary.ends(&|area| self.ring.grown(-8.0).contains(area))
-        } else if self.has_band && self.people.iter().all(|person| self.ring.contains(person.area))
-        {
+        } else if self.has_band && self.people.is_empty() {
             boundary.ends(&|area| self.ring.grown(-6.0).contains(area))
         } else {
             boundary.ends(&|area| self.space.room().contains(area))
@@ -117,11 +116,19 @@ impl RingPicture<'_> {
         for links in [cuts, &self.frame.clogs] {
             for &(from, to) in links.iter().take(MAX_DRAWN_LINKS) {
                 let is_one_way = !links.contains(&(to, from));
-                let Some(curve) = layout.route(Endpoint::Node(from), Endpoint::Node(to)) else {
+                let Some((sender, receiver)) = layout.node(from).zip(layout.node(to)) else {
                     continue;
                 };
+                let curve = layout.route_between(sender, receiver, false);
                 if is_one_way || from < to {
-                    self.scene.path(Paint::Broken, curve.path());
+                    // Two bars across the link tell it from a lost message.
+                    let bars = [-3.0, 3.0].map(|shift| {
+                        let at = curve.at(0.5).stepped(curve.0[2], shift);
+                        let [one, other] = [-8.0, 8.0]
+                            .map(|side| svg_point(at.beside([curve.0[0], curve.0[2]], side)));
+                        format!("M{one}L{other}")
+                    });
+                    self.scene.path(Paint::Lost, curve.path() + &bars.concat());
                 }
                 if is_one_way {
                     self.scene.arrow_head(Paint::Bad, curve.at(0.9), curve.at(1.0));

@@ -90,7 +90,7 @@ impl RingPicture<'_> {
                 own_nodes.min_by_key(|node| node.disc.centre.distance(area.centre) as u32)
         {
             let end = node.disc.centre.stepped(area.centre, node.disc.radius);
-            self.scene.line(Paint::Dashed, area.centre, end);
+            self.scene.line(Paint::Line, area.centre, end);
         }
         let at = area.centre.moved(-arrow_width / 2.0, 0.0);
         self.draw_sign(group, area.grown(-2.0), Text { at, ..text });

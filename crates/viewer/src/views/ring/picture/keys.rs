@@ -4,6 +4,7 @@ use ringside_lab::views::ring::ranges::KeyPoint;
 use ringside_language::text;
 
 use super::layout::KEY_RADIUS;
+use super::space::areas_around;
 use super::track::WALK_OFFSET;
 use super::{Circle, RingLayout, RingPicture};
 use crate::drawing::scene::{GroupRole, Paint, Rect, Text, TextStyle};
@@ -12,9 +13,9 @@ use crate::drawing::{Point, svg_point};
 const DOT_RADIUS: f64 = 4.0;
 /// With more dots than this, none has its name beside it.
 const MAX_NAMED_KEYS: usize = 16;
-/// The distance by which the key's label may move before it tries the inside of the ring.
+/// The distance by which the key's label may move before it is shortened.
 const NEAR: f64 = 70.0;
-const LABEL_HEIGHT: f64 = 24.0;
+const LABEL_HEIGHT: f64 = 20.0;
 
 /// The dot of a key that is not selected.
 #[derive(Clone, Debug, PartialEq)]
@@ -61,35 +62,45 @@ impl RingPicture<'_> {
         self.scene.circle(Paint::Ink, dot.centre, dot.radius);
         self.layout.space.take_disc(dot);
         let [long, short] = [130.0, 60.0].map(|width| {
-            let name = TextStyle::StrongNote.fit(key, width);
+            let name = text!("“{key}”", key = TextStyle::Note.fit(key, width));
             number.map_or_else(|| name.clone(), |number| format!("{name}: {number}"))
         });
         let whole = text!("key {key}", key = long);
-        let anywhere = self.layout.space.room().width;
-        // The label stands outside the ring if there is room nearby.
-        for (words, reach) in
-            [(&whole, NEAR), (&whole, 2.0 * NEAR), (&long, 2.0 * NEAR), (&short, anywhere)]
-        {
-            let width = TextStyle::StrongNote.width(words) + 14.0;
-            let ideal = Rect::new(circle.grown(24.0).at(turn), width, LABEL_HEIGHT);
-            let is_wanted = |area| reach > NEAR || !circle.contains(area);
-            if let Some(area) = self.layout.space.nearest(ideal, reach, &is_wanted) {
-                self.scene.line(
-                    Paint::Sign,
-                    dot.centre,
-                    area.grown(-LABEL_HEIGHT / 2.0).nearest_to(dot.centre),
-                );
-                self.scene.rect(Paint::Ink, area, LABEL_HEIGHT / 2.0);
-                self.scene.text(Text::note(area.centre, words).strong().inverse_if(true));
-                return self.layout.space.take(area);
-            }
+        let space = &self.layout.space;
+        // The label stands on the side of the dot that the nodes' labels or the tokens leave free.
+        let offset = if self.layout.has_band { 20.0 } else { -22.0 };
+        let area_for = |words: &String| {
+            Rect::new(
+                circle.grown(offset).at(turn),
+                TextStyle::Note.width(words) + 4.0,
+                LABEL_HEIGHT,
+            )
+        };
+        let free = [(&whole, NEAR), (&long, NEAR), (&whole, 2.0 * NEAR)].into_iter().find_map(
+            |(words, reach)| Some((words, space.nearest(area_for(words), reach, &|_| true)?)),
+        );
+        let over_lines = || {
+            let mut areas = areas_around(area_for(&short), space.room().width);
+            Some((&short, areas.find(|area| self.layout.has_room_for(*area))?))
+        };
+        let Some((words, area)) = free.or_else(over_lines) else { return };
+        let end = area.nearest_to(dot.centre);
+        if end.distance(dot.centre) > 36.0 {
+            self.scene.line(Paint::Line, dot.centre.stepped(end, KEY_RADIUS), end);
         }
+        if !space.is_free(area) {
+            self.scene.rect(Paint::Paper, area, 4.0);
+        }
+        self.label(Text::note(area.centre, words));
     }
 
     /// Names the other keys, if they are few and no request needs the room.
     pub(super) fn label_keys(&mut self) {
         let most_named = if self.layout.has_band { MAX_NAMED_KEYS / 4 } else { MAX_NAMED_KEYS };
-        if self.ring.answer.is_some() || self.layout.key_dots.len() > most_named {
+        if self.ring.shows_quorums
+            || !self.ring.trail.is_empty()
+            || self.layout.key_dots.len() > most_named
+        {
             return;
         }
         let dots = self.layout.key_dots.clone();

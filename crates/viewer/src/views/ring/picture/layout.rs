@@ -7,6 +7,7 @@ use ringside_lab::{NodeId, Person, Scenario};
 
 use super::faults::BADGE_RADIUS;
 use super::geometry::{Span, spread};
+use super::people::reach_between_people;
 use super::space::Space;
 use super::{Boundary, Circle, KeyDot, PlacedPerson};
 use crate::drawing::Point;
@@ -21,7 +22,7 @@ const LEAST_RADIUS: f64 = 13.0;
 pub(super) const LEAST_LARGE_RADIUS: f64 = 21.0;
 /// Half the width that a tick takes on the ring.
 const TICK_RADIUS: f64 = 0.8;
-/// The room around a large disc for its half rings.
+/// The room around a large disc for the areas of the quorums.
 pub(super) const HALO: f64 = 7.0;
 /// Half the width of the band.
 pub(super) const BAND_REACH: f64 = 12.0;
@@ -58,7 +59,7 @@ pub struct RingLayout {
     pub ring: Circle,
     /// The nodes, clockwise.
     pub nodes: Vec<PlacedNode>,
-    /// The people: one in the middle, or one on each side of a partition.
+    /// The people, in the corners.
     pub people: Vec<PlacedPerson>,
     /// The dots of the keys that can be selected.
     pub key_dots: Vec<KeyDot>,
@@ -78,6 +79,8 @@ pub struct RingLayout {
 pub(crate) struct LayoutInput<'view> {
     pub(crate) ring: &'view RingFrame,
     pub(crate) room: Rect,
+    /// The room for the ring with its people and its labels.
+    pub(crate) around: Rect,
     /// The turn that is drawn at the top.
     pub(crate) top: f64,
     /// The nodes that are drawn large, the most important first.
@@ -111,6 +114,7 @@ impl<'view> LayoutInput<'view> {
         Self {
             ring,
             room,
+            around: room,
             top: top_turn(scenario),
             large_nodes,
             named_nodes: &[],
@@ -140,7 +144,7 @@ impl PlacedNode {
     pub(super) fn outline(&self) -> Circle {
         self.disc.grown(match (self.is_large, self.has_disc()) {
             (true, _) => HALO,
-            (false, true) => 2.0,
+            (false, true) => 3.0,
             (false, false) => 0.2,
         })
     }
@@ -150,7 +154,10 @@ impl RingLayout {
     pub(crate) fn new(input: &LayoutInput<'_>) -> Self {
         let members = &input.ring.topology.members;
         let has_band = input.shows_tokens && members.iter().any(|member| member.turn.is_none());
-        let reach = input.room.width.min(input.room.height) / 2.0 - 1.0;
+        let mut reach = input.room.width.min(input.room.height) / 2.0 - 1.0;
+        if input.person.is_some() {
+            reach = reach.min(reach_between_people(input.around, input.room.centre));
+        }
         let large_radius = large_radius(input, reach, has_band);
         let outer = Circle { centre: input.room.centre, radius: reach, top: input.top };
         let (ring, node_circle) = if has_band {
@@ -171,7 +178,7 @@ impl RingLayout {
             has_band,
             has_wide_band: input.has_wide_band,
             has_large_names: input.has_large_names,
-            space: Space::new(input.room),
+            space: Space::new(input.around),
         };
         layout.place_nodes(input, large_radius);
         if has_band {
@@ -197,6 +204,11 @@ impl RingLayout {
     /// Returns the place of a node, or `None` if the node is no member.
     pub fn node(&self, node: NodeId) -> Option<&PlacedNode> {
         self.nodes.iter().find(|placed| placed.node == node)
+    }
+
+    /// Whether an area is in the room, and covers no text, no person and no node, not even a tick. It may cover lines.
+    pub(super) fn has_room_for(&self, area: Rect) -> bool {
+        self.space.covers_nothing(area) && !self.nodes.iter().any(|node| node.disc.overlaps(area))
     }
 
     /// Returns the line between the sides. It is `None` without a partition, and if the sides are numbered instead.
@@ -249,11 +261,12 @@ impl RingLayout {
         let Circle { centre, radius, .. } = self.node_circle;
         let dragged = dragged_line.and_then(|line| {
             let points = line.map(|point| centre.moved(point.x * radius, point.y * radius));
-            Boundary::parallel_to(points, points[0], centre, &self.nodes)
+            Boundary::parallel_to(points, points[0], centre, &self.nodes, &[])
         });
-        // A line near the centre gives the person on the smaller side more room.
         let points = borders.map(|turn| self.node_circle.at(turn));
-        dragged.or_else(|| Boundary::parallel_to(points, centre, centre, &self.nodes))
+        let (line, _) =
+            dragged.or_else(|| Boundary::parallel_to(points, centre, centre, &self.nodes, &[]))?;
+        Some(line)
     }
 
     /// Puts each node as near to its token as its neighbours and the key allow, or else spaces the nodes evenly.

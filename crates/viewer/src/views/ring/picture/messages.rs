@@ -1,27 +1,26 @@
 //! The messages in flight on the ring, which are the only layer that changes in every frame.
 //!
 //! A message is as far along its route as the run has it. If it would cover a text or another message there, it steps
-//! aside. If there is no room for that either, it goes without its word.
+//! aside. If there is no room for that either, it goes without its word. Its arrow grows behind it.
 
 use ringside_lab::views::ring::ShownMessage;
-use ringside_lab::{Contents, Endpoint, InFlight, MessageKind, Person};
+use ringside_lab::{Contents, Endpoint, InFlight, MessageKind};
 use ringside_language::{count, text};
 
+use super::RingLayout;
 use super::space::areas_around;
-use super::{PlacedNode, PlacedPerson, RingLayout};
-use crate::drawing::scene::{Dots, MovingLayer, Paint, Rect, Shape, TextStyle, arrow_head};
+use crate::drawing::scene::{Dots, MovingLayer, Paint, Rect, Shape, TextStyle, sized_arrow_head};
 use crate::drawing::{Curve, Point, svg_point};
 use crate::format;
 
 const HEIGHT: f64 = 24.0;
 /// The width of a value's mark in a message.
 const MARK_WIDTH: f64 = 17.0;
+const HEAD_LENGTH: f64 = 11.0;
 /// The maximum number of moving messages that say what they are.
 const MAX_WORDS: usize = 8;
 /// The distance by which a moving message may step aside.
 const MAX_SIDESTEP: f64 = 48.0;
-/// The distances by which a route may bend to get around people and nodes, in the order in which they are tried.
-const BENDS: [f64; 9] = [0.0, 40.0, -70.0, 80.0, -110.0, 130.0, -160.0, 180.0, -210.0];
 
 /// A message with its place in the picture.
 #[derive(Clone, Debug, PartialEq)]
@@ -56,17 +55,25 @@ impl RingLayout {
         // Held messages come first, so that moving messages never push them around.
         let held = messages.iter().filter(|message| message.flight.held.is_some());
         for message in held.chain(messages.iter().filter(|message| message.flight.held.is_none())) {
-            let InFlight { from, to, .. } = message.flight;
+            let InFlight { kind, from, to, .. } = message.flight;
             let Some(contents) = &message.contents else {
                 dots.extend(self.dot(from, to, message.part));
                 continue;
             };
-            let Some(route) = self.route(from, to) else { continue };
-            routes += &route.path();
-            heads += &arrow_head(route.at(0.9), route.at(1.0));
-            placed.push(self.place_message(message, contents, route, &placed));
+            let Some(route) = self.route(kind, from, to) else { continue };
+            let is_needed = !message.is_surplus;
+            let (message, tip) = self.place_message(message, contents, route, &placed);
+            let travelled = route.until(tip);
+            let has_shaft = leaves_arrow(&message, contents);
+            if has_shaft {
+                routes += &travelled.path();
+            }
+            if has_shaft || is_needed {
+                heads += &sized_arrow_head(travelled.0[1], travelled.0[2], HEAD_LENGTH);
+            }
+            placed.push(message);
         }
-        let paths = [(Paint::Dotted, routes), (Paint::Line, heads)];
+        let paths = [(Paint::Uncounted, routes), (Paint::Grey, heads)];
         MovingLayer {
             shapes: paths.map(|(paint, path)| Shape::Path(paint, path)).into(),
             messages: placed,
@@ -93,13 +100,14 @@ impl RingLayout {
         Some(format!("M{}h0.1", svg_point(start.towards(end, part))))
     }
 
+    /// Returns a message with its place, and the fraction of its route at which its arrow ends.
     fn place_message(
         &self,
         message: &ShownMessage,
         contents: &Contents,
         route: Curve,
         others: &[PlacedMessage],
-    ) -> PlacedMessage {
+    ) -> (PlacedMessage, f64) {
         let flight = message.flight;
         let values = match contents {
             Contents::Value(value) => vec![value.as_str().to_owned()],
@@ -108,7 +116,15 @@ impl RingLayout {
             }
             _ => Vec::new(),
         };
-        let word = if message.is_surplus { String::new() } else { word(flight.kind, contents) };
+        let shown = self.people.iter().find_map(|person| person.request);
+        let word = match (flight.kind, contents) {
+            (_, Contents::Question) if message.is_surplus => "?".to_owned(),
+            _ if message.is_surplus => String::new(),
+            (MessageKind::Write, _) if shown.is_some_and(|request| request != flight.request) => {
+                text!("on its way").to_owned()
+            }
+            _ => word(flight.kind, contents),
+        };
         let (look, mark_count) = match contents {
             Contents::Acknowledgement => (MessageLook::Acknowledgement, 1),
             _ => (MessageLook::Plain, values.len()),
@@ -118,13 +134,14 @@ impl RingLayout {
         // The message begins and ends beside a node, not on top of it.
         let direction = route.0[0].direction_to(route.0[2]);
         let reach = f64::midpoint(direction.x.abs() * width, direction.y.abs() * HEIGHT);
-        let margin = (reach / route.0[0].distance(route.0[2]).max(1.0)).min(0.4);
-        let at = route.at(margin + (1.0 - 2.0 * margin) * message.part);
+        let length = route.length().max(1.0);
+        let margin = (reach / length).min(0.4);
+        let fraction = margin + (1.0 - 2.0 * margin) * message.part;
+        let at = route.at(fraction);
         let side =
             self.boundary().and_then(|boundary| boundary.side_of(Rect::square(route.0[0], 0.0)));
         let is_free = |area: &Rect| {
-            self.space.covers_nothing(*area)
-                && !self.nodes.iter().any(|node| node.disc.overlaps(*area))
+            self.has_room_for(*area)
                 && !others.iter().any(|other| other.area.overlaps(area.grown(1.0)))
         };
         let is_on_its_side = |area: &Rect| {
@@ -151,127 +168,15 @@ impl RingLayout {
         };
         let word = if free_area.is_some() { word } else { String::new() };
         let area = free_area.unwrap_or(Rect::new(at, bare_width.max(HEIGHT), HEIGHT));
-        PlacedMessage { flight, word, values, area, look }
+        let tip = (fraction + (reach + HEAD_LENGTH + 2.0) / length).min(1.0);
+        (PlacedMessage { flight, word, values, area, look }, tip)
     }
+}
 
-    /// Returns the route of a message, or `None` if it does not lead from one thing in the picture to another.
-    pub fn route(&self, from: Endpoint, to: Endpoint) -> Option<Curve> {
-        let node_at = |endpoint| match endpoint {
-            Endpoint::Node(node) => self.node(node),
-            Endpoint::Client(_) => None,
-        };
-        let (node, other) = match (node_at(from), node_at(to)) {
-            (Some(sender), Some(receiver)) => {
-                let [start, end] = [sender.disc.centre, receiver.disc.centre];
-                // A route bends inwards, and to its right, so that a request and its reply do not overlap.
-                let along = start.direction_to(end);
-                let inwards = start.towards(end, 0.5).towards(self.ring.centre, 0.3);
-                let bend = self
-                    .clear_curve(Curve([
-                        start,
-                        inwards.moved(-along.y * 14.0, along.x * 14.0),
-                        end,
-                    ]))
-                    .0[1];
-                let [start, end] = [sender, receiver]
-                    .map(|node| node.disc.centre.stepped(bend, node.outline().radius));
-                return Some(Curve([start, bend, end]));
-            }
-            (Some(node), None) => (node, to),
-            (None, node) => (node?, from),
-        };
-        if matches!(other, Endpoint::Node(other) if other.person().is_none()) {
-            return None;
-        }
-        let own = match other {
-            Endpoint::Node(node) => Person::of_node(node),
-            Endpoint::Client(client) => Person::of(client),
-        };
-        let person = self
-            .people
-            .iter()
-            .filter(|placed| placed.side == node.side)
-            .min_by_key(|placed| placed.person != own)?;
-        let mut route = self.route_from_person(person, node);
-        if other == to {
-            route.0.reverse();
-        }
-        Some(route)
-    }
-
-    /// Returns the way from a person to a node. It bends around other people, who would otherwise seem to relay her request.
-    pub(super) fn route_from_person(&self, person: &PlacedPerson, node: &PlacedNode) -> Curve {
-        let [from, to] = [person.figure().centre, node.disc.centre];
-        let [start, end] = [person.edge_towards(to), to.stepped(from, node.outline().radius)];
-        let straight = Curve([start, start.towards(end, 0.5), end]);
-        let count_spots = |curve: &Curve, is_bad: &dyn Fn(Rect) -> bool| {
-            (0..20)
-                .filter(|step| is_bad(Rect::square(curve.at(f64::from(*step) / 20.0), 10.0)))
-                .count()
-        };
-        let others = self.people.iter().filter(|other| other.area != person.area);
-        let meets_person = |spot| others.clone().any(|other| other.outline.overlaps(spot));
-        if count_spots(&straight, &meets_person) == 0 {
-            return straight;
-        }
-        let is_astray = |spot: Rect| {
-            !self.space.room().contains(spot)
-                || self
-                    .nodes
-                    .iter()
-                    .any(|other| other.node != node.node && other.disc.overlaps(spot))
-                || self
-                    .boundary()
-                    .is_some_and(|line| line.depth(spot.centre) * line.depth(from) < 0.0)
-        };
-        let along = from.direction_to(to);
-        let distances = (2..=9).flat_map(|step| [30 * step, -30 * step]).map(f64::from);
-        let curves = distances.map(|distance| {
-            let bend = from.towards(to, 0.6).moved(-along.y * distance, along.x * distance);
-            Curve([person.edge_towards(bend), bend, to.stepped(bend, node.outline().radius)])
-        });
-        curves
-            .min_by_key(|curve| (count_spots(curve, &meets_person), count_spots(curve, &is_astray)))
-            .unwrap_or(straight)
-    }
-
-    /// Bends a curve around the people and the other nodes, as far as that is possible on its own side of a partition.
-    pub(super) fn clear_curve(&self, curve: Curve) -> Curve {
-        let [start, bend, end] = curve.0;
-        let along = start.direction_to(end);
-        let is_blocked = |point: &Point| {
-            let spot = Rect::square(*point, HEIGHT);
-            let covers = |person: &PlacedPerson| person.outline.overlaps(spot);
-            let mut others = self
-                .nodes
-                .iter()
-                .filter(|node| node.has_disc() && ![start, end].contains(&node.disc.centre));
-            self.people.iter().any(covers) || others.any(|node| node.disc.overlaps(spot))
-        };
-        let is_astray = |point: &Point| {
-            !self.ring.contains(Rect::square(*point, 0.0))
-                || self
-                    .boundary()
-                    .is_some_and(|boundary| boundary.depth(*point) * boundary.depth(start) < 0.0)
-        };
-        let mut best = curve;
-        let mut least_cost = usize::MAX;
-        for distance in BENDS {
-            let candidate =
-                Curve([start, bend.moved(-along.y * distance, along.x * distance), end]);
-            let points = [0.2, 0.35, 0.5, 0.65, 0.8].map(|part| candidate.at(part));
-            let cost = points.into_iter().filter(is_blocked).count()
-                + 10 * points.into_iter().filter(is_astray).count();
-            if cost < least_cost {
-                best = candidate;
-                least_cost = cost;
-            }
-            if cost == 0 {
-                break;
-            }
-        }
-        best
-    }
+/// Whether a message stays in the picture once it has arrived. Acknowledgements and the questions of a read do not.
+fn leaves_arrow(message: &PlacedMessage, contents: &Contents) -> bool {
+    matches!(message.flight.kind, MessageKind::Request | MessageKind::DigestAnswer)
+        || !matches!(contents, Contents::Acknowledgement | Contents::Question | Contents::Failure)
 }
 
 /// Says what a message is.

@@ -1,5 +1,5 @@
 //! The ring of the Dynamo paper: the nodes, the walk from the selected key to its replicas, the people who make
-//! requests, and a card for each holder of the key.
+//! requests, and a label for each holder of the key. At rest it keeps the arrows and the quorums of the shown request.
 //!
 //! With one token each, the nodes stand at their tokens. With virtual nodes, the tokens form a *band*,
 //! and the nodes stand inside it. Angles are *turns*: fractions of the full circle, clockwise.
@@ -10,21 +10,26 @@
 pub mod all_keys;
 mod bars;
 mod boundary;
-mod card;
-mod cards;
 pub mod cuts;
 mod faults;
 mod geometry;
 mod groups;
 mod keys;
+mod label;
+mod labels;
 mod layout;
+mod line;
 mod messages;
 mod nodes;
 mod people;
+mod quorums;
 pub(crate) mod ranges;
+mod rooms;
+mod routes;
 mod space;
 pub(crate) mod takeover;
 mod track;
+mod trail;
 mod votes;
 mod walk;
 
@@ -49,8 +54,13 @@ pub use people::{PERSON_OUTLINE, PlacedPerson};
 use crate::drawing::Point;
 use crate::drawing::scene::{GroupRole, Rect, Scene, Size, Text};
 use crate::drawing::values::ValueMarks;
-use crate::model::ViewModel;
-use cards::Rooms;
+use crate::model::{Snapshot, ViewModel};
+use crate::state::motion::Motions;
+use rooms::{RULE_HEIGHT, Rooms};
+use votes::{Ballot, VOTES_HEIGHT};
+
+/// The number of words from which a picture is too much to read, so that optional words are left out.
+const MAX_WORDS: usize = 50;
 
 /// A ring that is being drawn into a scene.
 pub(crate) struct RingPicture<'view> {
@@ -66,15 +76,45 @@ pub(crate) struct RingPicture<'view> {
 /// Lays out the picture "One key".
 pub(crate) fn draw(model: &ViewModel, size: Size) -> Scene {
     let mut scene = Scene::new(size);
-    let rooms = Rooms::new(size, model.has_stage_bar());
-    let mut picture = RingPicture::of_model(&mut scene, model, rooms.ring);
+    let rooms = Rooms::new(size, !model.has_quorum_panel);
+    let mut picture = RingPicture::of_model(&mut scene, model, &rooms);
+    let Snapshot { introduced, motions, ring, .. } = &*model.snapshot;
+    let selection = &model.selection;
+    let has_people = !matches!(introduced, Some(OpeningStage::Introduction | OpeningStage::Key));
+    let has_labels = has_people && !picture.holders.is_empty();
+    // The worst case would answer a question about the quorums.
+    let has_quorums =
+        has_labels && ring.shows_quorums && (ring.answer.is_some() || !model.hides_answers());
     picture.draw_track_and_walk();
-    picture.draw_cluster(model);
-    let introduced = model.snapshot.introduced;
-    if introduced != Some(OpeningStage::Key) {
-        picture.draw_cards(&rooms, model);
+    let highlighted = &selection.emphasis.highlighted;
+    let quorums = if has_quorums { picture.draw_quorums(motions, highlighted) } else { Vec::new() };
+    picture.draw_faults();
+    if has_people {
+        picture.draw_people();
     }
-    picture.draw_notes(model);
+    let arrows = if has_labels { picture.draw_trail() } else { Vec::new() };
+    picture.draw_nodes(
+        &[&selection.nodes[..], &selection.outlined[..], selection.inspected.as_slice()].concat(),
+    );
+    picture.label_groups(model);
+    picture.number_replicas();
+    picture.take_outlines(&quorums);
+    picture.take_arrows(&arrows);
+    if *introduced != Some(OpeningStage::Introduction) {
+        picture.draw_keys(other_keys(model), None);
+    }
+    if has_labels {
+        picture.draw_labels_and_votes(&rooms, model, has_quorums);
+        picture.label_arrows(&arrows);
+        if has_quorums && ring.answer.is_none() {
+            picture.label_worst_case();
+        }
+        picture.name_quorums(&quorums);
+    }
+    picture.draw_notes(model, if has_labels { picture.holders } else { &[] });
+    if has_labels {
+        picture.label_walk_on();
+    }
     if introduced.is_none() {
         picture.label_keys();
     }
@@ -107,20 +147,32 @@ fn shown_holders(model: &ViewModel) -> &[HolderFrame] {
     if model.selection.hides(RingDetail::Walk) { &[] } else { &model.snapshot.ring.holders }
 }
 
+/// Lists the nodes of some holders, the voters first. On a crowded ring, the last ones become ticks.
+fn by_importance(holders: &[HolderFrame], ring: &RingFrame) -> Vec<NodeId> {
+    let voters = [&ring.quorums.write, &ring.quorums.read];
+    let has_voted = |node: &NodeId| {
+        ring.shows_quorums && voters.iter().any(|voters| voters.nodes.contains(node))
+    };
+    let (voted, others): (Vec<NodeId>, Vec<NodeId>) =
+        holders.iter().map(|holder| holder.node).partition(has_voted);
+    [voted, others].concat()
+}
+
 /// Returns the keys that have a dot, unless a step hides them.
 fn other_keys(model: &ViewModel) -> &[KeyPoint] {
     if model.selection.hides(RingDetail::OtherKeys) { &[] } else { &model.snapshot.key_sample }
 }
 
 impl<'view> RingPicture<'view> {
-    /// Lays out the ring of "One key" in `room`.
-    fn of_model(scene: &'view mut Scene, model: &'view ViewModel, room: Rect) -> Self {
+    /// Lays out the ring of "One key" in its room.
+    fn of_model(scene: &'view mut Scene, model: &'view ViewModel, rooms: &Rooms) -> Self {
         let holders = shown_holders(model);
-        let large_nodes: Vec<NodeId> = holders.iter().map(|holder| holder.node).collect();
+        let large_nodes = by_importance(holders, &model.snapshot.ring);
         let input = LayoutInput {
             key_turn: model.snapshot.frame.key.as_ref().map(|key| key.position),
             person: (!model.selection.hides(RingDetail::People)).then_some(model.form.person),
-            ..LayoutInput::new(&model.scenario, &model.snapshot.ring, room, &large_nodes)
+            around: rooms.around,
+            ..LayoutInput::new(&model.scenario, &model.snapshot.ring, rooms.ring, &large_nodes)
         };
         Self::with_layout(scene, model, &input, holders)
     }
@@ -158,7 +210,7 @@ impl<'view> RingPicture<'view> {
         Self { scene, layout, frame: &snapshot.frame, ring, marks: &snapshot.value_marks, holders }
     }
 
-    /// Draws a small ring with its nodes and people, but without tokens and cards.
+    /// Draws a small ring with its people, arrows and quorums, but without tokens and the labels of nodes.
     pub(crate) fn draw_small(
         scene: &'view mut Scene,
         room: Rect,
@@ -167,51 +219,77 @@ impl<'view> RingPicture<'view> {
         model: &'view ViewModel,
     ) {
         let marks = &model.snapshot.value_marks;
-        let large_nodes: Vec<NodeId> = ring.holders.iter().map(|holder| holder.node).collect();
+        let large_nodes = by_importance(&ring.holders, ring);
         let layout = RingLayout::new(&LayoutInput {
             person: Some(Person::FIRST),
             ..LayoutInput::new(&model.scenario, ring, room, &large_nodes)
         });
         let mut picture = Self { scene, layout, frame, ring, marks, holders: &ring.holders };
+        let has_quorums = ring.answer.is_some();
         picture.draw_track();
+        let quorums =
+            if has_quorums { picture.draw_quorums(&Motions::default(), &[]) } else { Vec::new() };
         picture.draw_faults();
-        picture.draw_nodes(&[]);
         picture.draw_people();
+        let arrows = picture.draw_trail();
+        picture.draw_nodes(&[]);
+        picture.take_outlines(&quorums);
+        picture.take_arrows(&arrows);
+        picture.name_quorums(&quorums);
         picture.describe_holders(&[RingDetail::Clocks]);
+        if has_quorums {
+            picture.describe_quorums(true);
+        }
         picture.begin_layer("figures");
     }
 
-    /// Draws the faults, the nodes, the people and the keys.
-    fn draw_cluster(&mut self, model: &ViewModel) {
-        let selection = &model.selection;
-        self.draw_faults();
-        self.draw_nodes(
-            &[&selection.nodes[..], &selection.outlined[..], selection.inspected.as_slice()]
-                .concat(),
-        );
-        let is_first_picture = model.snapshot.introduced == Some(OpeningStage::Introduction);
-        if !is_first_picture && model.snapshot.introduced != Some(OpeningStage::Key) {
-            self.draw_people();
+    /// Draws the labels of the holders, the votes and the rule: beside the ring, or in rows below it.
+    fn draw_labels_and_votes(&mut self, rooms: &Rooms, model: &ViewModel, has_quorums: bool) {
+        let answer =
+            self.ring.answer.as_ref().filter(|_| !model.selection.hides(RingDetail::Votes));
+        let ballot = Ballot::of(answer, &model.snapshot.motions);
+        let rule = model.overlap_rule().filter(|_| !model.has_quorum_panel);
+        let mut rows = rooms.rows;
+        let mut take_last_row = |height: f64| {
+            let rows = rows.as_mut()?;
+            *rows =
+                Rect::new(rows.centre.moved(0.0, -height / 2.0), rows.width, rows.height - height);
+            Some(Rect::new(
+                rows.centre.moved(0.0, f64::midpoint(rows.height, height)),
+                rows.width,
+                height,
+            ))
+        };
+        let rule_row = take_last_row(if model.has_quorum_panel { 0.0 } else { RULE_HEIGHT });
+        let votes_row = take_last_row(VOTES_HEIGHT);
+        // The votes and the rule get their places first, so that they stay there while the labels change.
+        let spared = self.usual_label_places();
+        let place = ballot.and_then(|ballot| match votes_row {
+            Some(row) => Some(ballot.place_in(row)),
+            None => self.place_ballot(&ballot, rooms.label_width() + 10.0, &spared),
+        });
+        if let Some(rule) = rule {
+            self.draw_rule(rule, rooms.label_width(), rule_row, &spared);
         }
-        // On a band, the key's label would take the room of the numbers. The names of zones matter more than both.
-        let numbers_go_first = self.layout.has_band && self.frame.groups().is_empty();
-        if numbers_go_first {
-            self.number_replicas();
+        self.draw_labels(rooms, rows, model);
+        self.describe_holders(&model.selection.hidden);
+        if let Some(ballot) = &ballot {
+            self.describe_votes(ballot);
+            // A vote passes over the labels on its way.
+            place.into_iter().for_each(|place| self.draw_votes(ballot, place));
         }
-        if !is_first_picture {
-            self.draw_keys(other_keys(model), None);
+        self.describe_trail();
+        if has_quorums {
+            self.describe_quorums(self.shows_overlap(model));
         }
-        self.label_groups(model);
-        if !numbers_go_first {
-            self.number_replicas();
-        }
+        rule.into_iter().for_each(|rule| self.scene.describe(&rule.describe()));
     }
 
-    /// Draws the labels that are left out if there is no room.
-    fn draw_notes(&mut self, model: &ViewModel) {
+    /// Draws the notes that are left out if there is no room. Those of the `labelled` nodes stand in their labels.
+    fn draw_notes(&mut self, model: &ViewModel, labelled: &[HolderFrame]) {
         self.begin_layer("notes");
         self.label_faults();
-        self.label_nodes(model);
+        self.label_nodes(model, labelled);
         self.label_chosen_coordinator(model);
     }
 
@@ -235,6 +313,11 @@ impl<'view> RingPicture<'view> {
         // Twins has two rings in one scene.
         let key = format!("{name} at {}", self.layout.ring.centre.x as u32);
         self.scene.begin_group(key, origin, false);
+    }
+
+    /// Returns the number of words that the picture can still take.
+    fn words_left(&self) -> usize {
+        MAX_WORDS.saturating_sub(self.scene.texts().map(|(text, _)| text.word_count()).sum())
     }
 
     /// Adds a text, and keeps later labels and the messages off it.

@@ -6,9 +6,9 @@ use ringside_lab::views::ring::{Divergence, HolderFrame, Role};
 use ringside_language::{count, text};
 
 use super::layout::HALO;
-use super::{Circle, PlacedNode, RingPicture};
+use super::{PlacedNode, RingPicture};
 use crate::drawing::Point;
-use crate::drawing::scene::{GroupRole, Paint, Rect, Text, TextStyle};
+use crate::drawing::scene::{GroupRole, Paint, Rect, Text, TextColour, TextStyle};
 use crate::format;
 use crate::model::ViewModel;
 
@@ -22,8 +22,7 @@ impl RingPicture<'_> {
             let state = &self.frame.nodes[node.node.index()];
             let holder = self.holders.iter().find(|holder| holder.node == node.node);
             let paint = match holder {
-                _ if !state.up || state.paused => Paint::Down,
-                Some(holder) if holder.role == Role::Fallback => Paint::Fallback,
+                _ if !state.up || state.paused => Paint::Stopped,
                 _ if outlined.contains(&node.node) => Paint::Selected,
                 Some(_) => Paint::Card,
                 None => Paint::Plain,
@@ -68,14 +67,17 @@ impl RingPicture<'_> {
         let name = node.node.to_string();
         let origin = Point::default();
         let radius = node.disc.radius;
-        if node.is_large && !self.layout.has_band {
+        if node.is_large && holder.is_none() && !self.layout.has_band {
             self.scene.circle(Paint::Paper, origin, radius + HALO);
         }
         self.scene.circle(paint, origin, radius);
         let width = 2.0 * radius - if node.is_large { 9.0 } else { 4.0 };
         let height = radius * if holder.is_some() { 1.25 } else { 1.7 };
         let styles = [TextStyle::Huge, TextStyle::Large, TextStyle::Bold];
-        let allowed = match (self.layout.has_large_names, node.is_large && holder.is_none()) {
+        // Among the holders of a key, the other nodes stay in the background.
+        let is_bystander = paint == Paint::Plain && !self.holders.is_empty();
+        let allowed = match (self.layout.has_large_names, node.is_large) {
+            (true, _) if is_bystander => &styles[1..],
             (true, _) => &styles[..],
             (false, true) => &styles[1..],
             (false, false) => &styles[2..],
@@ -86,42 +88,33 @@ impl RingPicture<'_> {
         let is_name_large = style == TextStyle::Huge;
         let name_y = holder.map_or(0.0, |_| radius * if is_name_large { -0.33 } else { -0.43 });
         let name = Text::new(style, Point::new(0.0, name_y), fit_name(&name, style, width));
-        self.scene.text(name.inverse_if(paint == Paint::Ink));
+        let tone = if is_bystander { TextColour::Muted } else { name.tone };
+        self.scene.text(
+            Text { tone, ..name }.inverse_if(paint == Paint::Ink).bad_if(paint == Paint::Stopped),
+        );
         let Some(holder) = holder else { return };
         let (y, size) = if is_name_large { (0.52, 0.66) } else { (0.36, 0.8) };
         self.scene.values(self.marks, &holder.values(), Point::new(0.0, y * radius), size * radius);
-        let halves = Circle::new(origin, radius + HALO - 2.0);
-        if holder.has_write && !self.ring.is_worst_case {
-            self.scene.path(Paint::Written, halves.arc(0.52, 0.98));
-        }
-        if holder.counted_for_read && !self.ring.is_worst_case {
-            self.scene.path(Paint::Read, halves.arc(0.02, 0.48));
-        }
     }
 
-    /// Marks each wrong clock, and draws at most one further note beside each node: its state, what its half rings mean,
-    /// or its hints under a workload.
-    pub(super) fn label_nodes(&mut self, model: &ViewModel) {
+    /// Draws the notes beside the nodes that have no label.
+    pub(super) fn label_nodes(&mut self, model: &ViewModel, labelled: &[HolderFrame]) {
         let mut note_count = 0;
         for node in self.layout.nodes.clone().iter().filter(|node| node.has_disc()) {
             let skew_us = self.frame.nodes[node.node.index()].skew_us;
-            if skew_us != 0 && note_count < MAX_NOTES {
-                let error = format::clock_error(skew_us);
-                self.scene.describe(&format!("{}: {error}.", node.node));
-                let mut forms = [&error, text!("wrong clock")].into_iter();
-                note_count += usize::from(forms.any(|form| {
-                    self.label_node(node, Text::note(Point::default(), form).strong())
-                }));
+            if skew_us != 0 {
+                self.scene.describe(&format!("{}: {}.", node.node, format::clock_error(skew_us)));
             }
-            if note_count < MAX_NOTES
-                && let Some(note) = self.note(model, node.node)
-            {
-                note_count += usize::from(self.label_node(node, note));
-            } else if !self.ring.is_worst_case
-                && !model.layout.shows_ranges()
-                && self.holders.len() <= MAX_NOTES
-            {
-                self.label_half_ring(node);
+            if labelled.iter().any(|holder| holder.node == node.node) {
+                continue;
+            }
+            for (index, note) in self.notes(model, node.node, None).into_iter().enumerate() {
+                let short = Text { content: text!("wrong clock").to_owned(), ..note.clone() };
+                let is_clock = index == 0 && skew_us != 0;
+                let is_drawn = note_count < MAX_NOTES
+                    && note.word_count() <= self.words_left()
+                    && (self.label_node(node, note) || (is_clock && self.label_node(node, short)));
+                note_count += usize::from(is_drawn);
             }
         }
     }
@@ -137,18 +130,31 @@ impl RingPicture<'_> {
         }
     }
 
-    fn note(&self, model: &ViewModel, node: NodeId) -> Option<Text> {
+    /// Lists the error of a node's clock, and at most one further note: its state, or its hints under a workload. A `holder`
+    /// has a label, which says some of that already.
+    pub(super) fn notes(
+        &self,
+        model: &ViewModel,
+        node: NodeId,
+        holder: Option<&HolderFrame>,
+    ) -> Vec<Text> {
+        let skew_us = self.frame.nodes[node.index()].skew_us;
+        let error = (skew_us != 0)
+            .then(|| Text::note(Point::default(), format::clock_error(skew_us)).strong());
+        error.into_iter().chain(self.note(model, node, holder)).collect()
+    }
+
+    fn note(&self, model: &ViewModel, node: NodeId, holder: Option<&HolderFrame>) -> Option<Text> {
         let state = &self.frame.nodes[node.index()];
-        let holder = self.holders.iter().find(|holder| holder.node == node);
         let plain = |content: &str| Some(Text::note(Point::default(), content));
         let is_silent = !state.up || state.paused;
-        // A holder's card already says that it is down, slow or joining.
-        let is_on_card = holder.is_some_and(|holder| {
+        // A holder's label already says that it is down, slow or joining.
+        let is_in_label = holder.is_some_and(|holder| {
             let is_flagged_slow =
                 state.is_slow() && matches!(holder.divergence, None | Some(Divergence::Stale));
             is_silent || is_flagged_slow || holder.role == Role::NextReplica
         });
-        let word = format::node_state(state).filter(|_| !is_on_card);
+        let word = format::node_state(state).filter(|_| !is_in_label);
         let hints: u32 = state.hints.iter().map(|(_, count)| count).sum();
         let is_under_traffic = self.frame.workload.on || model.scenario.workload.on;
         let count =
@@ -163,21 +169,6 @@ impl RingPicture<'_> {
         plain(text!("suspected")).filter(|_| is_suspected && self.frame.cuts.is_empty())
     }
 
-    /// Says what a node's half ring means, if there is room where no messages fly.
-    fn label_half_ring(&mut self, node: &PlacedNode) {
-        let word = match self.holders.iter().find(|holder| holder.node == node.node) {
-            Some(holder) if holder.counted_for_read => text!("read" in "a copy"),
-            Some(holder) if holder.has_write => text!("written"),
-            _ => return,
-        };
-        let text = Text::note(Point::default(), word);
-        let inside = self.layout.node_circle.grown(-14.0);
-        let area = self.area_beside(node, text.area().grown(1.0), &|area| !inside.overlaps(area));
-        if let Some(area) = area.filter(|_| node.is_large) {
-            self.label(Text { at: area.centre, ..text });
-        }
-    }
-
     /// Adds a text beside a node, if there is room. Returns whether there was.
     pub(super) fn label_node(&mut self, node: &PlacedNode, text: Text) -> bool {
         let Some(area) = self.take_area_beside(node, text.area().grown(1.0)) else { return false };
@@ -187,18 +178,8 @@ impl RingPicture<'_> {
         true
     }
 
-    /// Takes a free area of the size of `wanted` beside a node.
+    /// Takes a free area of the size of `wanted` that touches a node's outline and no other.
     pub(crate) fn take_area_beside(&mut self, node: &PlacedNode, wanted: Rect) -> Option<Rect> {
-        self.area_beside(node, wanted, &|_| true).inspect(|area| self.layout.space.take(*area))
-    }
-
-    /// Finds a free area that touches a node's outline and no other, and that `is_allowed` accepts.
-    fn area_beside(
-        &self,
-        node: &PlacedNode,
-        wanted: Rect,
-        is_allowed: &dyn Fn(Rect) -> bool,
-    ) -> Option<Rect> {
         let layout = &self.layout;
         let outline = node.outline();
         let ideal = Rect { centre: layout.node_circle.grown(8.0).at(node.turn), ..wanted };
@@ -207,7 +188,6 @@ impl RingPicture<'_> {
                 layout.nodes.iter().filter(|other| other.has_disc() && other.node != node.node);
             outline.grown(if node.has_disc() { 6.0 } else { 14.0 }).overlaps(area)
                 && !outline.overlaps(area)
-                && is_allowed(area)
                 // A font with tall letters reaches beyond the area.
                 && layout.space.room().contains(Rect { height: area.height + 4.0, ..area })
                 && !others.any(|other| other.outline().grown(6.0).overlaps(area))
@@ -215,7 +195,10 @@ impl RingPicture<'_> {
                     .boundary()
                     .is_none_or(|boundary| boundary.side_of(area) == Some(node.side))
         };
-        layout.space.nearest(ideal, outline.radius + wanted.width / 2.0 + 16.0, &is_beside)
+        let area =
+            layout.space.nearest(ideal, outline.radius + wanted.width / 2.0 + 16.0, &is_beside)?;
+        self.layout.space.take(area);
+        Some(area)
     }
 }
 

@@ -4,8 +4,9 @@ use ringside_lab::views::ring::{AnswerFrame, LastUse};
 use ringside_lab::{Person, RequestId};
 use ringside_language::text;
 
-use super::card::{describe_values, value_name};
 use super::faults::side_badges;
+use super::line::{LINE_HEIGHT, Line, borrowed, describe_values, phrases};
+use super::rooms::LEAST_WIDTH_WITH_SIDES;
 use super::{LayoutInput, RingLayout, RingPicture};
 use crate::drawing::Point;
 use crate::drawing::scene::{Align, Paint, Rect, Size, Text, TextStyle};
@@ -15,22 +16,16 @@ use crate::format;
 pub const PERSON_OUTLINE: &str =
     "M0-16a7.5 7.5 0 0 1 0 15a7.5 7.5 0 0 1 0-15zM-15 16a15 15 0 0 1 30 0z";
 const FIGURE_SIZE: f64 = 32.0;
-const LINE_HEIGHT: f64 = 20.0;
-const MARK_SIZE: f64 = 17.0;
-/// The rooms that a person may get, largest first: for an answer with her waits, for an answer with a note, for an answer,
-/// and for her name alone.
-const ROOMS: [Size; 4] = [
-    Size { width: 150.0, height: 112.0 },
-    Size { width: 150.0, height: 74.0 },
-    Size { width: 104.0, height: 54.0 },
-    Size { width: 54.0, height: 52.0 },
-];
-/// The places of people without a partition, in radii from the centre. The opening has its replicas on the right, and
-/// their messages need room.
-const PLACES: [Point; 3] =
-    [Point::new(-0.22, -0.33), Point::new(-0.22, 0.36), Point::new(0.4, 0.0)];
+/// The size of a figure with its name.
+const LEAST_SIZE: Size = Size { width: 54.0, height: 52.0 };
+/// The size of a figure with an answer and a note.
+const USUAL_SIZE: Size = Size { width: 150.0, height: 76.0 };
+/// The height of a figure with an answer, a note and two waits.
+const FULL_HEIGHT: f64 = 114.0;
+/// The maximum number of people without a partition.
+const MAX_PEOPLE: usize = 3;
 /// The distance by which a text that does not fit below its person may move.
-const NOTE_REACH: f64 = 70.0;
+const NOTE_REACH: f64 = 30.0;
 
 /// A person with her place.
 #[derive(Clone, Debug, PartialEq)]
@@ -56,6 +51,12 @@ impl PlacedPerson {
             self.area.centre.moved(0.0, (FIGURE_SIZE - self.area.height) / 2.0),
             FIGURE_SIZE,
         )
+    }
+
+    /// Returns the area that she usually needs for her figure and her texts.
+    pub(super) fn room(&self) -> Rect {
+        let drop = (USUAL_SIZE.height - self.area.height) / 2.0;
+        Rect::new(self.area.centre.moved(0.0, drop), USUAL_SIZE.width, USUAL_SIZE.height)
     }
 
     /// Returns the name by which she is highlighted, which is the same in all languages.
@@ -90,7 +91,7 @@ fn cast(input: &LayoutInput<'_>, next: Person, centre: Point) -> Vec<PlacedPerso
         input.caption.is_some_and(|caption| caption.mentions(&last.person.name()))
     };
     let (named, unnamed): (Vec<_>, Vec<_>) = ring.people.iter().partition(is_named);
-    let area = Rect::new(centre, ROOMS[3].width, ROOMS[3].height);
+    let area = Rect::new(centre, LEAST_SIZE.width, LEAST_SIZE.height);
     let place = |side, person: Option<Person>, request| {
         let name = person.map_or_else(|| text!("client").to_owned(), Person::name);
         PlacedPerson { name, person, side, area, request, outline: area }
@@ -104,7 +105,7 @@ fn cast(input: &LayoutInput<'_>, next: Person, centre: Point) -> Vec<PlacedPerso
             .chain(unnamed.into_iter().filter(|last| !last.is_idle))
             .filter(|last| asking.is_none_or(|answer| answer.person != Some(last.person)));
         people.extend(others.map(|last| place(0, Some(last.person), None)));
-        people.truncate(PLACES.len());
+        people.truncate(MAX_PEOPLE);
         if people.is_empty() {
             people.push(place(0, Some(next), None));
         }
@@ -144,14 +145,26 @@ fn cast(input: &LayoutInput<'_>, next: Person, centre: Point) -> Vec<PlacedPerso
     people
 }
 
+/// Returns the greatest radius of a ring at `centre` that leaves the upper corners of `around` to the people.
+pub(super) fn reach_between_people(around: Rect, centre: Point) -> f64 {
+    around.corner().moved(LEAST_SIZE.width + 3.0, LEAST_SIZE.height + 3.0).distance(centre)
+}
+
 impl RingLayout {
-    /// Gives each person a place on her side. If the line of a partition leaves no room for that, the sides are numbered.
+    /// Gives each person her own corner. If no line of a partition can run between those corners, a person moves to a place on
+    /// her side. If there is none, the sides are numbered.
     pub(super) fn place_people(&mut self, input: &LayoutInput<'_>) {
         self.people = input.person.map_or_default(|next| cast(input, next, self.ring.centre));
-        if self.boundary().is_some() && self.try_to_place_people() {
-            return;
+        if let Some(boundary) = self.space.boundary.take() {
+            let is_free_to_turn = input.dragged_line.is_none() && !self.people.is_empty();
+            let turned = (is_free_to_turn && self.try_to_place_people())
+                .then(|| boundary.turned_between(self.ring.centre, &self.nodes, &self.people));
+            self.space.boundary = turned.flatten().or(Some(boundary));
+            if self.try_to_place_people() {
+                return;
+            }
+            self.space.boundary = None;
         }
-        self.space.boundary = None;
         for (badge, _) in side_badges(self) {
             self.space.take_disc(badge);
         }
@@ -163,95 +176,60 @@ impl RingLayout {
     }
 
     fn try_to_place_people(&mut self) -> bool {
-        let largest = if self.has_numbered_sides() { 2 } else { 0 };
-        let Some(rooms) = (largest..ROOMS.len()).find_map(|index| self.find_rooms(&ROOMS[index..]))
-        else {
-            return false;
-        };
-        for (person, room) in self.people.iter_mut().zip(rooms) {
-            person.area.centre = room.centre.moved(0.0, (person.area.height - room.height) / 2.0);
-            person.outline = person.area;
+        let mut places: Vec<Option<Rect>> = self.places().into_iter().map(Some).collect();
+        let mut areas = vec![None; self.people.len()];
+        // First everybody tries her own place, then a place with room for her texts, and then any.
+        for round in 0..3 {
+            for (person, area) in
+                self.people.iter().zip(&mut areas).filter(|(_, area)| area.is_none())
+            {
+                let own = person.person.map(|person| person.side() % 4);
+                let suits = |index: &usize| {
+                    places[*index].is_some_and(|area| {
+                        let needed = if round < 2 {
+                            PlacedPerson { area, ..person.clone() }.room()
+                        } else {
+                            area
+                        };
+                        (round > 0 || own == Some(*index))
+                            && self.space.covers_nothing(area)
+                            && self
+                                .boundary()
+                                .is_none_or(|line| line.side_of(needed) == Some(person.side))
+                    })
+                };
+                *area = (0..places.len()).find(suits).and_then(|index| places[index].take());
+            }
+        }
+        let Some(areas) = areas.into_iter().collect::<Option<Vec<Rect>>>() else { return false };
+        for (person, area) in self.people.iter_mut().zip(areas) {
+            (person.area, person.outline) = (area, area);
         }
         true
     }
 
-    /// Finds a room of one of these sizes for each person, preferably inside the ring.
-    fn find_rooms(&self, sizes: &[Size]) -> Option<Vec<Rect>> {
-        let mut space = self.space.clone();
-        let mut rooms = Vec::new();
-        for person in &self.people {
-            let ideal = self.ideal_place(person);
-            let find = |size: &Size, is_inside: bool| {
-                let is_wanted = |area: Rect| {
-                    self.ring.contains(area) == is_inside
-                        && self
-                            .boundary()
-                            .is_none_or(|boundary| boundary.side_of(area) == Some(person.side))
-                };
-                let reach = if is_inside {
-                    self.node_circle.radius * 0.8
-                } else {
-                    space.room().width * 0.7
-                };
-                space.nearest(Rect::new(ideal, size.width, size.height), reach, &is_wanted)
-            };
-            // An answer needs more than the smallest room, so a larger room outside the ring comes before that one.
-            let (smallest, larger) = sizes.split_last()?;
-            let room = (larger.iter().find_map(|size| find(size, true)))
-                .or_else(|| find(larger.last()?, false))
-                .or_else(|| find(smallest, true))
-                .or_else(|| find(smallest, false))?;
-            space.take(room.grown(if larger.is_empty() { 2.0 } else { 10.0 }));
-            rooms.push(room);
-        }
-        Some(rooms)
-    }
-
-    fn ideal_place(&self, placed: &PlacedPerson) -> Point {
-        let side = placed.side;
-        let centre = self.ring.centre;
-        if let Some(boundary) = self.boundary() {
-            return boundary.middle_of_side(side, self.node_circle);
-        }
-        if !self.has_numbered_sides() {
-            if self.has_band && self.people.len() == 1 {
-                return centre;
-            }
-            let place = PLACES[placed.person.map_or(0, Person::side) % PLACES.len()];
-            let radius = self.node_circle.radius;
-            return centre
-                .moved(if self.has_band { 0.0 } else { place.x * radius }, place.y * radius);
-        }
-        let mut mean = centre;
-        for (node, count) in self.nodes.iter().filter(|node| node.side == side).zip(1..) {
-            mean = mean.towards(node.disc.centre, 1.0 / f64::from(count));
-        }
-        centre.towards(mean, 0.55)
-    }
-}
-
-/// A line of text that may have the marks of values in it: `Ann read ● blue`.
-struct Phrase<'view> {
-    words: String,
-    values: &'view [Option<&'view str>],
-    /// The text after the marks.
-    ending: String,
-    style: TextStyle,
-}
-
-impl Phrase<'_> {
-    const fn plain(words: String, style: TextStyle) -> Self {
-        Self { words, values: &[], ending: String::new(), style }
-    }
-
-    fn marks_width(&self) -> f64 {
-        if self.values.is_empty() { 0.0 } else { MARK_SIZE * self.values.len() as f64 + 7.0 }
-    }
-
-    fn area(&self, centre: Point) -> Rect {
-        let width =
-            self.style.width(&self.words) + self.marks_width() + self.style.width(&self.ending);
-        Rect::new(centre, width, LINE_HEIGHT - 2.0)
+    /// Lists the places for figures with their names: the corners, and the middles of both sides. Ann and Ben have the
+    /// left corners, or in a narrow picture the upper ones.
+    fn places(&self) -> Vec<Rect> {
+        let room = self.space.room();
+        let is_narrow = room.width < LEAST_WIDTH_WITH_SIDES;
+        let outermost = (room.width - LEAST_SIZE.width) / 2.0 - 2.0;
+        // She stands as far from the edge as her texts need, but not nearer to the ring than her figure allows.
+        let x = (self.rim().radius + 175.0).min(outermost - if is_narrow { 48.0 } else { 62.0 });
+        let x = x.max(self.rim().radius + 20.0).min(outermost);
+        let top = (LEAST_SIZE.height - room.height) / 2.0 + 2.0;
+        let top = if is_narrow { top } else { top.max(-self.rim().radius - 12.0) };
+        let bottom = LEAST_SIZE.height / 2.0 + room.height / 2.0
+            - if is_narrow { USUAL_SIZE.height } else { FULL_HEIGHT };
+        let corners = if is_narrow {
+            [(-x, top), (x, top), (-x, bottom), (x, bottom)]
+        } else {
+            [(-x, top), (-x, bottom), (x, bottom), (x, top)]
+        };
+        let offsets = corners.into_iter().chain([(-x, -12.0), (x, -12.0)]);
+        offsets
+            .map(|(x, y)| Rect::new(room.centre.moved(x, y), LEAST_SIZE.width, LEAST_SIZE.height))
+            .collect()
     }
 }
 
@@ -267,7 +245,8 @@ impl RingPicture<'_> {
                 self.layout.space.take(Rect::new(figure.centre, person.area.width, FIGURE_SIZE));
                 figure.centre.x -= 4.0;
             }
-            self.scene.scaled_path(Paint::Ink, PERSON_OUTLINE.to_owned(), figure.centre, 1.0);
+            let paint = if person.request.is_some() { Paint::Ink } else { Paint::Grey };
+            self.scene.scaled_path(paint, PERSON_OUTLINE.to_owned(), figure.centre, 1.0);
             self.layout.space.take(figure);
             self.scene.name_since(start, person.highlight_name());
         }
@@ -285,56 +264,58 @@ impl RingPicture<'_> {
             self.scene.label_thing(person.highlight_name(), person.name.clone(), person.outline);
         }
         self.layout.people = people;
-        self.draw_line_to_coordinator();
     }
 
-    /// Draws what a person has last asked, or what she knows. In little room, her name and the marks of the values stay.
+    /// Draws what a person has last asked, or what she knows.
     fn draw_last_use(&mut self, person: &mut PlacedPerson, others: &[Rect]) {
-        let Some(last) = self
-            .ring
-            .people
-            .iter()
-            .find(|last| Some(last.person) == person.person && !last.verb.is_empty())
-        else {
-            return self.draw_name(person, others);
-        };
-        let values: Vec<Option<&str>> = last.values.iter().map(Option::as_deref).collect();
-        let words = format!("{} {}", person.name, last.verb);
-        self.describe_person(&words, &values);
-
-        let placing =
-            Placing { at: person.name_line().centre, reach: 8.0, others, is_bad: last.has_failed };
-        if !self.draw_first_fitting(person, &phrases(&words, &values)[1..], placing) {
-            self.draw_name(person, others);
-            let mut forms = phrases(&last.verb, &values).split_off(1);
-            forms.extend(phrases("", &values).pop().filter(|_| !values.is_empty()));
-            self.draw_first_fitting(
+        let mut uses = self.ring.people.iter();
+        let last = uses.find(|last| Some(last.person) == person.person && !last.verb.is_empty());
+        let placing = Placing::of_name(person, others, last.is_some_and(|last| last.has_failed));
+        match last {
+            Some(last) => self.draw_deed(
                 person,
-                &forms,
-                Placing { reach: 12.0, ..placing.below(person) },
-            );
+                TextStyle::Note,
+                &last.verb,
+                &borrowed(&last.values),
+                placing,
+            ),
+            None => self.draw_name(person, TextStyle::Note, placing),
         }
     }
 
-    fn describe_person(&mut self, words: &str, values: &[Option<&str>]) {
+    /// Draws a person's name with a verb and its values. In little room, her name and the marks of the values stay.
+    fn draw_deed(
+        &mut self,
+        person: &mut PlacedPerson,
+        style: TextStyle,
+        verb: &str,
+        values: &[Option<&str>],
+        placing: Placing<'_>,
+    ) {
+        let words = format!("{} {verb}", person.name);
         self.scene.describe(&match values {
             [] => format!("{words}."),
             _ => format!("{words} {}.", describe_values(values)),
         });
+        let mut forms = phrases(style, &words, values);
+        let shortest = forms.split_off(if values.len() == 1 { 3 } else { forms.len() });
+        if self.draw_first_fitting(person, &forms, placing) {
+            return;
+        }
+        // A name above a value is better than a value without its name, if the room is deep enough.
+        let has_depth = self.layout.space.room().width >= LEAST_WIDTH_WITH_SIDES;
+        if has_depth || !self.draw_first_fitting(person, &shortest, placing) {
+            self.draw_name(person, style, Placing { is_bad: false, ..placing });
+            let mut forms = phrases(style, verb, values);
+            forms.extend(phrases(style, "", values).pop().filter(|_| !values.is_empty()));
+            self.draw_first_fitting(person, &forms, placing.below(person));
+        }
     }
 
-    fn draw_name(&mut self, person: &mut PlacedPerson, others: &[Rect]) {
-        let whole = Phrase::plain(person.name.clone(), TextStyle::Bold);
-        let line = person.name_line();
-        if !self.draw_first_fitting(
-            person,
-            &[whole],
-            Placing { at: line.centre, reach: 0.0, others, is_bad: false },
-        ) {
-            self.label(
-                Text::note(line.centre, TextStyle::StrongNote.fit(&person.name, line.width))
-                    .strong(),
-            );
+    fn draw_name(&mut self, person: &mut PlacedPerson, style: TextStyle, placing: Placing<'_>) {
+        if !self.draw_first_fitting(person, &[Line::new(style, &person.name)], placing) {
+            let line = person.name_line();
+            self.label(Text::note(line.centre, TextStyle::Note.fit(&person.name, line.width)));
         }
     }
 
@@ -346,16 +327,9 @@ impl RingPicture<'_> {
         if answer.values.as_ref().is_some_and(Vec::is_empty) {
             verb = format!("{verb} {}", text!("nothing"));
         }
-        let words = format!("{} {verb}", person.name);
-        self.describe_person(&words, &values);
-        let is_bad = answer.has_failed();
-        let placing = Placing { at: person.name_line().centre, reach: 8.0, others, is_bad };
-
-        if !self.draw_first_fitting(person, &phrases(&words, &values), placing) {
-            self.draw_name(person, others);
-            self.draw_first_fitting(person, &phrases(&verb, &values), placing.below(person));
-        }
-        let missed = answer.missed.iter().map(Option::as_deref).collect();
+        let placing = Placing::of_name(person, others, answer.has_failed());
+        self.draw_deed(person, TextStyle::Bold, &verb, &values, placing);
+        let missed = borrowed(&answer.missed);
         let (words, value) = match (answer.missed.first(), &answer.parent) {
             (Some(_), _) if answer.is_stale => (text!("stale: missed"), missed),
             _ if answer.read_earlier.is_some() => {
@@ -367,20 +341,12 @@ impl RingPicture<'_> {
             (None, None) => ("", Vec::new()),
         };
         if !words.is_empty() {
-            let mut notes = phrases(words, &value);
-            if answer.is_stale {
-                notes.extend(phrases(text!("stale"), &[]));
-            }
+            let mut notes = phrases(TextStyle::Bold, words, &value);
+            notes.extend(answer.is_stale.then(|| Line::new(TextStyle::Bold, text!("stale"))));
             let names = if value.is_empty() { String::new() } else { describe_values(&value) };
             self.scene.describe(&format!("({}).", format!("{words} {names}").trim_end()));
-            self.draw_first_fitting(
-                person,
-                &notes,
-                Placing {
-                    is_bad: answer.is_warning || answer.read_earlier.is_some(),
-                    ..placing.below(person)
-                },
-            );
+            let is_bad = answer.is_warning || answer.read_earlier.is_some();
+            self.draw_first_fitting(person, &notes, Placing { is_bad, ..placing.below(person) });
         }
         self.draw_wait(person, answer, placing);
     }
@@ -397,14 +363,15 @@ impl RingPicture<'_> {
             text!("waited {time}")
         };
         self.scene.describe(&format!("({words})."));
-        let forms = [words, time].map(|words| Phrase::plain(words, TextStyle::StrongNote));
+        let style = if wait.is_notable { TextStyle::StrongNote } else { TextStyle::Note };
+        let forms = [words, time].map(|words| Line::new(style, &words));
         self.draw_first_fitting(person, &forms, placing.below(person));
         if let Some((time, quorum)) = &wait.previous {
             let time = format::wait(*time);
             let words = text!("last time {time}, with {quorum}");
             self.scene.describe(&format!("({words})."));
             let forms = [words, format!("{quorum}: {time}")]
-                .map(|words| Phrase::plain(words, TextStyle::Note));
+                .map(|words| Line::new(TextStyle::Note, &words));
             self.draw_first_fitting(
                 person,
                 &forms,
@@ -413,103 +380,62 @@ impl RingPicture<'_> {
         }
     }
 
-    /// Draws the line from the person who asks to her coordinator.
-    fn draw_line_to_coordinator(&mut self) {
-        let coordinator =
-            self.ring.answer.as_ref().and_then(|answer| self.layout.node(answer.coordinator?));
-        let asking = self.layout.people.iter().find(|person| person.request.is_some());
-        if let Some((node, person)) = coordinator.zip(asking) {
-            let route = self.layout.route_from_person(person, node);
-            if !node.outline().overlaps(Rect::square(route.0[0], 0.0)) {
-                let start = self.scene.next_shape();
-                self.scene.path(Paint::Line, route.path());
-                self.scene.name_since(start, person.highlight_name());
-            }
-        }
-    }
-
-    /// Draws the first of several phrases that has room, and returns whether one had.
+    /// Draws the first of several lines that has room, and returns whether one had.
     fn draw_first_fitting(
         &mut self,
         person: &mut PlacedPerson,
-        phrases: &[Phrase<'_>],
+        lines: &[Line],
         placing: Placing<'_>,
     ) -> bool {
         let layout = &self.layout;
         let is_wanted = |area: Rect| {
             !placing.others.iter().any(|other| other.overlaps(area))
+                && !layout.ring.overlaps(area)
                 && layout
                     .boundary()
                     .is_none_or(|boundary| boundary.side_of(area) == Some(person.side))
         };
-        // A short phrase in its place is better than a long phrase far from its person.
-        let found = [placing.reach.min(12.0), placing.reach].into_iter().find_map(|reach| {
-            phrases.iter().find_map(|phrase| {
-                Some((phrase, layout.space.nearest(phrase.area(placing.at), reach, &is_wanted)?))
+        // A short line in its place is better than a long line far from its person.
+        let found = [placing.reach.min(8.0), placing.reach].into_iter().find_map(|reach| {
+            lines.iter().find_map(|line| {
+                let ideal = Rect::new(placing.at, line.width(), LINE_HEIGHT - 2.0);
+                let ideal = ideal.pushed_into(layout.space.room().grown(-1.0));
+                Some((line, layout.space.nearest(ideal, reach, &is_wanted)?))
             })
         });
-        let Some((phrase, area)) = found else { return false };
+        let Some((line, area)) = found else { return false };
         self.layout.space.take(area);
         person.outline = person.outline.union(area);
-        let words = Text::new(phrase.style, area.centre, &phrase.words).bad_if(placing.is_bad);
-        if phrase.values.is_empty() {
-            self.scene.text(words);
-            return true;
-        }
-        let joint = area.centre.moved(phrase.style.width(&phrase.words) - area.width / 2.0, 0.0);
-        self.scene.text(Text { at: joint, ..words }.aligned(Align::End));
-        for (value, index) in phrase.values.iter().zip(0..) {
-            let x = 4.0 + (f64::from(index) + 0.5) * MARK_SIZE;
-            self.scene.value(self.marks, *value, joint.moved(x, 0.0), MARK_SIZE);
-        }
-        if !phrase.ending.is_empty() {
-            let ending =
-                Text::new(phrase.style, joint.moved(phrase.marks_width(), 0.0), &phrase.ending);
-            self.scene.text(ending.aligned(Align::Start).bad_if(placing.is_bad));
-        }
+        line.clone().bad_if(placing.is_bad).draw(
+            self.scene,
+            self.marks,
+            area.centre,
+            Align::Middle,
+        );
         true
     }
 }
 
-/// Where a phrase may stand.
+/// Where a line of a person may stand.
 #[derive(Clone, Copy)]
 struct Placing<'view> {
     at: Point,
-    /// The distance by which the phrase may move.
+    /// The distance by which the line may move.
     reach: f64,
     /// The lines of the other people.
     others: &'view [Rect],
-    /// Whether the phrase is red.
+    /// Whether the line is red.
     is_bad: bool,
 }
 
-impl Placing<'_> {
+impl<'view> Placing<'view> {
+    fn of_name(person: &PlacedPerson, others: &'view [Rect], is_bad: bool) -> Self {
+        Self { at: person.name_line().centre, reach: 8.0, others, is_bad }
+    }
+
     /// Returns the place of a further line below a person's texts.
     fn below(self, person: &PlacedPerson) -> Self {
         let y = person.outline.centre.y + f64::midpoint(person.outline.height, LINE_HEIGHT);
         Self { at: Point::new(self.at.x, y), reach: NOTE_REACH, ..self }
     }
-}
-
-/// Lists the ways to write some words with values, longest first. The shortest has only the marks of the values.
-fn phrases<'view>(words: &str, values: &'view [Option<&'view str>]) -> Vec<Phrase<'view>> {
-    let shown = &values[..values.len().min(3)];
-    let count = if shown.len() < values.len() {
-        format!("+{}", values.len() - shown.len())
-    } else {
-        String::new()
-    };
-    let name = |width: f64| match values {
-        [value] => TextStyle::Bold.fit(&value_name(*value), width),
-        _ => count.clone(),
-    };
-    let forms = [
-        (TextStyle::Bold, name(200.0)),
-        (TextStyle::StrongNote, name(200.0)),
-        (TextStyle::StrongNote, name(130.0)),
-        (TextStyle::StrongNote, count.clone()),
-    ];
-    forms
-        .map(|(style, ending)| Phrase { words: words.to_owned(), values: shown, ending, style })
-        .into()
 }

@@ -96,7 +96,7 @@ pub(crate) fn draw(frame: &RangesFrame, model: &ViewModel, size: Size) -> Scene 
     picture.begin_layer("middle");
     picture.label_middle(&middle_lines(frame, model, has_bars));
     picture.scene.keep_bright();
-    picture.draw_notes(model);
+    picture.draw_notes(model, &[]);
     picture.finish();
     if let Some(room) = bars_room {
         bars::draw(&mut scene, room, frame, model, &tints, &notable);

@@ -58,7 +58,7 @@ impl RingPicture<'_> {
         let gap = |gain: &Gain| circle.turns(9.0).min((gain.end - gain.start) / 4.0);
         self.begin_layer("takeover");
         self.scene.path(
-            if self.layout.has_band { Paint::Strong } else { Paint::Written },
+            if self.layout.has_band { Paint::Strong } else { Paint::Thick },
             gains.iter().map(|gain| circle.arc(gain.end, gain.start + gap(gain))).collect(),
         );
         if let Some(growth) = growth {

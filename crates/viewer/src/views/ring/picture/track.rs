@@ -4,11 +4,12 @@ use ringside_lab::NodeId;
 use ringside_lab::views::ring::{RingToken, WalkStep, WalkStepKind};
 use ringside_language::text;
 
+use super::faults::side_badges;
 use super::geometry::{Span, spread};
 use super::layout::{BAND_REACH, KEY_RADIUS};
-use super::{Circle, RingPicture};
+use super::{Circle, PlacedNode, RingPicture};
 use crate::drawing::scene::{GroupRole, Paint, Rect, Scene, Text, TextStyle};
-use crate::drawing::{Curve, Point, svg_point};
+use crate::drawing::{Point, svg_point};
 use crate::format;
 
 /// The distance of the walk and the keys from the middle of the band.
@@ -20,7 +21,7 @@ const TOKEN_HEIGHT: f64 = 21.0;
 /// The greatest width of the name in a token's label.
 const MAX_TOKEN_WIDTH: f64 = 46.0;
 /// The radius of the number of a replica, and of the cross on a skipped token.
-pub(super) const COUNT_RADIUS: f64 = 11.0;
+pub(super) const COUNT_RADIUS: f64 = 10.0;
 
 impl RingPicture<'_> {
     /// Draws the ring without its tokens.
@@ -55,9 +56,6 @@ impl RingPicture<'_> {
         let drawn_steps = self.draw_walk();
         if has_letters {
             self.draw_other_tokens(&drawn_steps);
-            if self.ring.answer.is_none() && self.ring.topology.sides.is_empty() {
-                self.join_tokens_to_nodes(&drawn_steps);
-            }
         }
     }
 
@@ -95,6 +93,12 @@ impl RingPicture<'_> {
         self.begin_role("walk on", GroupRole::WalkOn);
         if let Some(end) = end.filter(|end| end.turn > last.turn) {
             self.scene.path(Paint::WalkOn, ring.arc(last.turn, end.turn));
+            let fallbacks =
+                self.ring.walk.iter().filter(|step| step.kind == WalkStepKind::Fallback);
+            for node in fallbacks.filter_map(|step| self.layout.node(step.token.node)) {
+                let tip = node.turn - ring.turns(node.outline().radius);
+                self.scene.path(Paint::Grey, head_on_circle(ring, tip, 9.0));
+            }
         }
         self.begin_role("walk arc", GroupRole::WalkArc);
         self.scene.path(Paint::Walk, ring.arc(start, last.turn));
@@ -106,53 +110,118 @@ impl RingPicture<'_> {
     pub(super) fn draw_arrow(&mut self, circle: Circle, start: f64, tip: f64, half_width: f64) {
         let base = tip - circle.turns(1.7 * half_width);
         if base > start + circle.turns(KEY_RADIUS) {
-            self.scene.path(Paint::Written, circle.arc(start, base));
-            let head = format!(
-                "{}L{}z",
-                circle.tick(base, half_width, half_width),
-                svg_point(circle.at(tip))
-            );
+            // On the ring itself, a dark arrow would be taken for a message.
+            let is_on_ring = circle == self.layout.ring && !self.holders.is_empty();
+            if !is_on_ring {
+                self.scene.path(Paint::Thick, circle.arc(start, base));
+            }
             self.begin_role("walk head", GroupRole::WalkHead);
-            self.scene.path(Paint::Ink, head);
+            let paint = if is_on_ring { Paint::Grey } else { Paint::Ink };
+            self.scene.path(paint, head_on_circle(circle, tip, half_width));
         }
     }
 
-    /// Numbers the replicas in the order in which the walk has found them.
+    /// Numbers the replicas in the order in which the walk has found them, and the fallbacks after them.
     pub(super) fn number_replicas(&mut self) {
+        let mut found: Vec<NodeId> = Vec::new();
+        let mut badges: Vec<Circle> =
+            side_badges(&self.layout).into_iter().map(|(badge, _)| badge).collect();
         let replicas = self.ring.walk.iter().filter(|step| step.kind == WalkStepKind::Replica);
-        for (step, number) in replicas.zip(1..).filter(|_| !self.holders.is_empty()) {
+        let others = self.ring.walk.iter().filter(|step| step.kind != WalkStepKind::Replica);
+        let is_replica = |node| replicas.clone().any(|step| step.token.node == node);
+        for step in replicas.clone().chain(others).filter(|_| !self.holders.is_empty()) {
             let node = step.token.node;
-            let Some(at) = self.place_beside_step(step) else { continue };
+            if found.contains(&node) {
+                continue;
+            }
+            found.push(node);
+            let placed = self.layout.node(node).filter(|placed| placed.has_disc());
+            let is_numbered = self.holders.iter().any(|holder| holder.node == node);
+            let Some(badge) = placed
+                .filter(|_| is_numbered)
+                .and_then(|placed| self.badge_of(placed, found.len(), &badges))
+            else {
+                continue;
+            };
+            badges.push(badge);
             self.begin_role(&format!("count of {node}"), GroupRole::Count(node));
-            self.scene.circle(Paint::Ink, at, COUNT_RADIUS);
-            self.scene.text(Text::note(at, format!("{number}")).strong().inverse_if(true));
+            self.scene.brighten_with(node.to_string());
+            self.scene.circle(
+                if is_replica(node) { Paint::Ink } else { Paint::Sign },
+                badge.centre,
+                badge.radius,
+            );
+            self.label(
+                Text::note(badge.centre, found.len().to_string())
+                    .strong()
+                    .inverse_if(is_replica(node)),
+            );
+            self.layout.space.take_disc(badge);
         }
     }
 
-    /// Finds and takes the room for a mark beside a token of the walk or its node.
+    /// Finds the place of a number on the rim of a node's disc. It prefers the side that no message comes from.
+    fn badge_of(&self, node: &PlacedNode, number: usize, taken: &[Circle]) -> Option<Circle> {
+        let layout = &self.layout;
+        let rim = node.disc.grown(if node.is_large { 2.0 } else { 7.0 });
+        let name_width =
+            TextStyle::Huge.width(&node.node.to_string()).min(2.0 * node.disc.radius - 4.0);
+        // The name stands above the marks of the values, or else in the middle.
+        let name = Rect::new(node.disc.centre, name_width, 2.1 * node.disc.radius);
+        let turns = [0.13, -0.13, 0.07, -0.07, 0.0, 0.2, -0.2, 0.3, -0.3, 0.4, -0.4, 0.5];
+        let mut badges =
+            turns.into_iter().map(|turn| Circle::new(rim.at(node.turn + turn), COUNT_RADIUS));
+        badges.find(|badge| {
+            let digits = Text::note(badge.centre, number.to_string()).area();
+            let others =
+                layout.nodes.iter().filter(|other| other.node != node.node).map(|other| other.disc);
+            layout.space.room().contains(badge.bounds())
+                && !name.overlaps(digits)
+                && !layout.space.covers_text(digits)
+                && !others.chain(taken.iter().copied()).any(|disc| disc.overlaps(badge.bounds()))
+        })
+    }
+
+    /// Finds and takes the room for a mark beside a token that the walk skips.
     pub(super) fn place_beside_step(&mut self, step: &WalkStep) -> Option<Point> {
         let ring = self.layout.ring;
-        let free_area = |offset: f64, turn: f64, reach: f64| {
-            let ideal = Rect::square(ring.grown(offset).at(turn), 2.0 * COUNT_RADIUS);
-            self.layout.space.nearest(ideal, reach, &|_| true)
-        };
-        let node = self.layout.node(step.token.node).filter(|node| node.has_disc());
-        let area = if !self.layout.has_band {
-            free_area(-node?.outline().radius - COUNT_RADIUS - 3.0, node?.turn, 30.0)?
-        } else if step.kind == WalkStepKind::Replica {
-            let mut drawn = self.layout.walk_tokens.iter().map(|(drawn, _)| drawn.token);
-            let turn = drawn.find(|token| token.node == step.token.node)?.turn;
-            let inside = -BAND_REACH - COUNT_RADIUS - 3.0;
-            // The nodes stand close to the inside of the band.
-            free_area(inside, turn, 12.0)
-                .or_else(|| free_area(WALK_OFFSET + COUNT_RADIUS + 7.0, turn, 12.0))
-                .or_else(|| free_area(inside, turn, 60.0))?
-        } else {
+        if self.layout.has_band {
             // The arrow keeps its way free.
             return Some(ring.grown(BAND_REACH + COUNT_RADIUS).at(step.token.turn));
-        };
+        }
+        let node = self.layout.node(step.token.node).filter(|node| node.has_disc())?;
+        let at = ring.grown(-node.outline().radius - COUNT_RADIUS - 3.0).at(node.turn);
+        let area =
+            self.layout.space.nearest(Rect::square(at, 2.0 * COUNT_RADIUS), 30.0, &|_| true)?;
         self.layout.space.take(area);
         Some(area.centre)
+    }
+
+    /// Says why the fallbacks are these nodes, beside the walk that leads to the first of them.
+    pub(super) fn label_walk_on(&mut self) {
+        let walk = &self.ring.walk;
+        let turn_of = |step: &WalkStep| {
+            let mut drawn = self.layout.walk_tokens.iter().map(|(drawn, _)| drawn.token);
+            let on_band = drawn.find(|token| token.node == step.token.node).map(|token| token.turn);
+            on_band.or(self
+                .layout
+                .node(step.token.node)
+                .map(|node| node.turn)
+                .filter(|_| !self.layout.has_band))
+        };
+        let last_replica =
+            walk.iter().rfind(|step| step.kind == WalkStepKind::Replica).and_then(turn_of);
+        let fallback =
+            walk.iter().find(|step| step.kind == WalkStepKind::Fallback).and_then(turn_of);
+        let Some((from, to)) = last_replica.zip(fallback).filter(|(from, to)| from < to) else {
+            return;
+        };
+        let at = self.layout.rim().grown(20.0).at(f64::midpoint(from, to));
+        self.begin_role("walk on label", GroupRole::OfReplicas);
+        let label = Text::note(at, text!("next on the ring"));
+        if label.word_count() <= self.words_left() {
+            self.label_near(label, 50.0);
+        }
     }
 
     /// Marks the true position of each token whose disc had to make room.
@@ -164,11 +233,8 @@ impl RingPicture<'_> {
             if (node.turn - node.ideal_turn).abs() > ring.turns(4.0) {
                 // The tick must reach out from under any disc that stands on it.
                 let spot = Rect::square(ring.at(node.ideal_turn), 1.0);
-                let covering = layout
-                    .nodes
-                    .iter()
-                    .map(super::PlacedNode::outline)
-                    .find(|disc| disc.overlaps(spot));
+                let covering =
+                    layout.nodes.iter().map(PlacedNode::outline).find(|disc| disc.overlaps(spot));
                 ticks += &ring.tick(
                     node.ideal_turn,
                     covering.map_or(10.0, |disc| disc.radius + 6.0),
@@ -204,7 +270,7 @@ impl RingPicture<'_> {
             self.draw_arrow(outside, start, tip, 7.0);
             self.begin_role("walk on", GroupRole::WalkOn);
             if last.token.turn > tip {
-                self.scene.path(Paint::Read, outside.arc(tip, last.token.turn));
+                self.scene.path(Paint::Uncounted, outside.arc(tip, last.token.turn));
             }
         }
         self.begin_layer("walk");
@@ -259,20 +325,12 @@ impl RingPicture<'_> {
             self.label(text);
         }
     }
+}
 
-    /// Draws a dotted line from each replica's token to its node.
-    fn join_tokens_to_nodes(&mut self, steps: &[WalkStep]) {
-        self.begin_role("links", GroupRole::OfReplicas);
-        let ring = self.layout.ring;
-        let line = |step: &WalkStep| {
-            let node =
-                self.layout.node(step.token.node).filter(|_| step.kind != WalkStepKind::Skipped)?;
-            let [start, bend] =
-                [-BAND_REACH, -0.35 * ring.radius].map(|by| ring.grown(by).at(step.token.turn));
-            Some(self.layout.clear_curve(Curve([start, bend, node.disc.centre])).path())
-        };
-        self.scene.path(Paint::Dotted, steps.iter().filter_map(line).collect());
-    }
+/// Returns the SVG path of an arrow's head that points clockwise along a circle.
+fn head_on_circle(circle: Circle, tip: f64, half_width: f64) -> String {
+    let base = circle.tick(tip - circle.turns(1.7 * half_width), half_width, half_width);
+    format!("{base}L{}z", svg_point(circle.at(tip)))
 }
 
 fn token_name(step: &WalkStep) -> String {
@@ -284,7 +342,7 @@ pub(super) fn draw_token(scene: &mut Scene, step: &WalkStep, area: Rect) -> Rect
     let label = Text::note(area.centre, token_name(step));
     let (paint, label) = match step.kind {
         WalkStepKind::Replica => (Paint::Ink, label.strong().inverse_if(true)),
-        WalkStepKind::Fallback => (Paint::Fallback, label.strong()),
+        WalkStepKind::Fallback => (Paint::Sign, label.strong()),
         WalkStepKind::Skipped => (Paint::Sheet, label),
     };
     let label_area = label.area();

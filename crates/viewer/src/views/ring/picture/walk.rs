@@ -78,6 +78,9 @@ pub(super) fn add_moves(picture: &mut RingPicture<'_>, model: &ViewModel) {
         let hash = (!model.layout.shows_ranges()).then_some(key.position);
         fly_key(scene, &layout, hash, ending);
     }
+    for group in scene.groups.iter_mut().filter(|group| group.role == Some(GroupRole::Quorum)) {
+        group.moves.push((Move::Appear, ending));
+    }
     // A question may hide the walk.
     if scene.group_mut(GroupRole::WalkArc).is_none() {
         return;
@@ -124,7 +127,7 @@ fn grow_node(picture: &mut RingPicture<'_>, node: NodeId, beat: Beat) {
     let state = &picture.frame.nodes[node.index()];
     picture.draw_disc(
         &small,
-        if state.up && !state.paused { Paint::Plain } else { Paint::Down },
+        if state.up && !state.paused { Paint::Plain } else { Paint::Stopped },
         None,
     );
 }
@@ -136,7 +139,7 @@ fn fly_key(scene: &mut Scene, layout: &RingLayout, hash: Option<f64>, ending: Be
         layout.space.nearest(middle, layout.ring.radius, &|_| true).unwrap_or(middle).centre;
     let Some(key) = scene.group_mut(GroupRole::Key) else { return };
     let label = key.shapes.iter().rev().find_map(|shape| match shape {
-        Shape::Box(_, area, _) => Some(area.centre),
+        Shape::Text(text) => Some(text.at),
         _ => None,
     });
     if let Some(label) = label {
@@ -198,6 +201,11 @@ fn walk_on(scene: &mut Scene, layout: &RingLayout, way: &Way, stops: &[Stop], ea
         scene.add_move_to(GroupRole::WalkArc, Move::Trace(lengths), way.leg(index)[0]);
     }
     scene.add_move_to(GroupRole::WalkOn, Move::Appear, end);
+    for Stop { step, .. } in stops.iter().filter(|stop| stop.step.token.turn > way.ends()[1]) {
+        if step.kind == WalkStepKind::Fallback {
+            scene.add_move_to(GroupRole::Count(step.token.node), Move::Appear, end);
+        }
+    }
     if layout.has_band {
         scene.add_move_to(GroupRole::WalkHead, Move::Appear, end);
     } else if let Some(first) = stops.first().filter(|_| earlier.is_empty()) {
@@ -209,7 +217,7 @@ fn walk_on(scene: &mut Scene, layout: &RingLayout, way: &Way, stops: &[Stop], ea
             continue;
         }
         let beat = way.at(step.token.turn);
-        scene.add_move_to(GroupRole::Card(node), Move::Appear, beat);
+        scene.add_move_to(GroupRole::Label(node), Move::Appear, beat);
         if let Some(label) = label {
             scene.begin_passing_group(Point::default(), vec![(Move::Vanish, beat)]);
             draw_token(scene, &WalkStep { kind: WalkStepKind::Skipped, ..*step }, *label);
@@ -224,7 +232,7 @@ fn walk_on(scene: &mut Scene, layout: &RingLayout, way: &Way, stops: &[Stop], ea
             Beat::new(way.beat.start_ms - 50.0, 50.0),
         );
         let waits = |group: &&mut ShapeGroup| {
-            matches!(group.role, Some(GroupRole::Card(_) | GroupRole::OfReplicas))
+            matches!(group.role, Some(GroupRole::Label(_) | GroupRole::OfReplicas))
         };
         for group in scene.groups.iter_mut().filter(waits).filter(|group| group.moves.is_empty()) {
             group.moves.push((Move::Appear, end));
@@ -244,7 +252,7 @@ fn walk_back(
     let length = way.length_to(start) - way.length_to(end);
     let beats = vec![(Move::Trace([length, 0.0]), way.leg(0)[0]), (Move::Vanish, way.at(end))];
     scene.begin_passing_group(Point::default(), beats);
-    let paint = if layout.has_band { Paint::Written } else { Paint::Walk };
+    let paint = if layout.has_band { Paint::Thick } else { Paint::Walk };
     scene.path(paint, way.circle.arc(end, start));
     // The arc lies under the nodes, like the rest of the walk.
     scene.lower_group(&|group| group.role == Some(GroupRole::WalkArc));
@@ -263,7 +271,7 @@ fn count_stops(picture: &mut RingPicture<'_>, way: &Way, stops: &[Stop], ending:
         stops.iter().filter(|stop| (start..=end).contains(&stop.step.token.turn))
     {
         let appearance = way.at(step.token.turn);
-        if step.kind == WalkStepKind::Replica {
+        if step.kind != WalkStepKind::Skipped {
             // After a change of N, the walk begins at a replica that has its number.
             if step.token.turn > start || start <= way.key_turn {
                 picture.scene.add_move_to(

@@ -165,7 +165,7 @@ impl Cards<'_> {
         scene.begin_passing_group(to, birth.entering(&[(Move::Vanish, arrival)]));
         scene.rect(Paint::Shade, Rect { centre: Point::default(), ..from }, 8.0);
         scene.begin_passing_group(Point::default(), birth.entering(&[(Move::Vanish, EXIT)]));
-        scene.rect(Paint::Written, from, 8.0);
+        scene.rect(Paint::Thick, from, 8.0);
         scene.begin_passing_group(
             to,
             birth.entering(&[(Move::slide(from.centre, to), flight), (Move::Vanish, arrival)]),

@@ -18,7 +18,6 @@ use std::rc::Rc;
 use ringside_lab::views::ring::all_keys::Access;
 use ringside_language::text;
 
-use super::cards::Rooms;
 use super::{Circle, LayoutInput, RingLayout, RingPicture};
 use crate::drawing::Point;
 use crate::drawing::scene::{Paint, Rect, Scene, Size};
@@ -105,6 +104,10 @@ impl AllKeysPicture<'_> {
     }
 }
 
+/// The least width of the cards beside the ring, and their least height below it.
+const COLUMN_WIDTH: f64 = 212.0;
+const LEAST_STACK_HEIGHT: f64 = 122.0;
+
 /// The parts of the scene for the ring, and for the cards with the legend.
 #[derive(Clone, Copy)]
 struct Areas {
@@ -114,19 +117,32 @@ struct Areas {
 }
 
 impl Areas {
-    /// Takes the rooms of "One key". Below the ring, the cards may need a little more.
-    fn new(size: Size, rooms: &Rooms, range_count: usize) -> Self {
-        let cards = rooms.cards[0];
-        if !rooms.is_stacked {
-            return Self { ring: rooms.ring, cards, is_stacked: false };
+    /// Puts the cards on the right of the ring, or below it in a narrow scene. The ring stands in the middle if there is
+    /// room, except above the bar of Stage, where the cards are wider.
+    fn new(size: Size, has_stage_bar: bool, range_count: usize) -> Self {
+        let Size { width, height } = size;
+        let stack_height = (height - 0.82 * width).max(LEAST_STACK_HEIGHT);
+        if width - COLUMN_WIDTH < (height - stack_height).max(310.0) {
+            let legend_height = if range_count > MAX_WORDED_RANGES { LEGEND_HEIGHT } else { 0.0 };
+            let top = height - stack_height.max(STACK_HEIGHT + legend_height);
+            let margin = (width - width.min(560.0)) / 2.0 + 1.0;
+            return Self {
+                ring: Rect::between([0.0, width], [0.0, top]),
+                cards: Rect::between([margin, width - margin], [top, height]),
+                is_stacked: true,
+            };
         }
-        let legend_height = if range_count > MAX_WORDED_RANGES { LEGEND_HEIGHT } else { 0.0 };
-        let top = size.height - cards.height.max(STACK_HEIGHT + legend_height);
-        let left = cards.corner().x;
+        let is_centred = width - 2.0 * COLUMN_WIDTH >= 0.94 * height && !has_stage_bar;
+        let side_count = if is_centred { 2.0 } else { 1.0 };
+        let widest = COLUMN_WIDTH * if has_stage_bar { 1.5 } else { 1.2 };
+        let ring_width = (width - side_count * COLUMN_WIDTH).min(height + 70.0);
+        let column_width = ((width - ring_width) / side_count).min(widest);
+        let centre = size.centre().moved(if is_centred { 0.0 } else { -column_width / 2.0 }, 0.0);
+        let column = centre.moved(f64::midpoint(ring_width, column_width), 0.0);
         Self {
-            ring: Rect::between([0.0, size.width], [0.0, top]),
-            cards: Rect::between([left, left + cards.width], [top, size.height]),
-            is_stacked: true,
+            ring: Rect::new(centre, ring_width, height),
+            cards: Rect::new(column, column_width - 4.0, height),
+            is_stacked: false,
         }
     }
 }
@@ -135,7 +151,7 @@ pub(crate) fn draw(keys: &AllKeysFrame, model: &ViewModel, size: Size) -> Scene 
     let mut scene = Scene::new(size);
     let snapshot = &model.snapshot;
     let ranges = &keys.reach.ranges;
-    let areas = Areas::new(size, &Rooms::new(size, model.has_stage_bar()), ranges.len());
+    let areas = Areas::new(size, model.has_stage_bar(), ranges.len());
     let selection = &model.selection;
     let mut outlined = [&selection.nodes[..], &selection.outlined[..]].concat();
     outlined.extend(selection.inspected);

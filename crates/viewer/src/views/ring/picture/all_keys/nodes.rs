@@ -67,7 +67,7 @@ impl AllKeysPicture<'_> {
             self.ring.begin_group(&format!("node {}", node.node), node.disc.centre);
             self.ring.scene.name_group(node.node.to_string());
             let state = &self.ring.frame.nodes[node.node.index()];
-            let edge = if outlined.contains(&node.node) { Paint::Written } else { Paint::Strong };
+            let edge = if outlined.contains(&node.node) { Paint::Thick } else { Paint::Strong };
             let paints: &[Paint] = if !state.up || state.paused {
                 &[Paint::Down]
             } else {
