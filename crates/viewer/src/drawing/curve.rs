@@ -22,6 +22,13 @@ impl Curve {
         Self([start, start.towards(control_point, fraction), self.at(fraction)])
     }
 
+    /// Returns the same curve from its end to its start.
+    #[must_use]
+    pub(crate) const fn reversed(self) -> Self {
+        let [start, control_point, end] = self.0;
+        Self([end, control_point, start])
+    }
+
     /// Estimates the curve's length.
     pub(crate) fn length(self) -> f64 {
         let middle = self.at(0.5);

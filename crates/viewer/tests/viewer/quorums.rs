@@ -162,7 +162,7 @@ fn a_write_keeps_its_quorum_and_its_late_replica() {
 fn a_fresh_read_shows_the_replica_in_both_quorums_and_the_rule() {
     let mut tab = with_stale_c(ReadRepair::Off);
     read(&mut tab, C);
-    assert_eq!(trail(&tab), ["A>>C", "C>>Ann answer", "B>C late"]);
+    assert_eq!(trail(&tab), ["A>>C", "C>>Ann answer", "B>C late answer"]);
     assert_shows(
         &tab,
         &["in both", "write quorum", "read quorum", "R + W > N", "2 + 2 > 3", "stale"],
@@ -304,7 +304,7 @@ fn late_answers_of_nothing_land_in_their_slots() {
     tab.click_read();
     tab.outcome();
     tab.play_for_ms(600);
-    assert_shows(&tab, &["late:", "nothing"]);
+    assert_shows(&tab, &["late answer:", "nothing"]);
     let votes = tab.model().snapshot.ring.answer.clone().and_then(|answer| answer.votes);
     let surplus = votes.expect("a coordinator").surplus.into_iter().map(|vote| vote.content);
     assert_eq!(surplus.collect::<Vec<_>>(), vec![VoteContent::Values(Vec::new()); 2]);

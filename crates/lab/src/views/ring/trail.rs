@@ -157,6 +157,12 @@ fn vote(operation: &OperationFrame, message: &Envelope, voter: NodeId) -> Arrow 
     let remark = match replica.map(|replica| replica.vote) {
         _ if is_counted => None,
         Some(Vote::NotNeeded(_) | Vote::Counted(_)) => Some(text!("not needed")),
+        // Beside the area of a write, "late" alone would seem to be about that write.
+        Some(Vote::Late(_) | Vote::Waiting)
+            if is_over && message.kind == MessageKind::ReadAnswer =>
+        {
+            Some(text!("late answer"))
+        }
         Some(Vote::Late(_) | Vote::Waiting) if is_over => Some(text!("late" in "a vote")),
         _ => None,
     };

@@ -39,9 +39,17 @@ pub(super) struct Label<'view> {
     pub(super) side: Option<usize>,
     holder: &'view HolderFrame,
     role: String,
-    flag: Option<&'static str>,
+    flag: Option<Flag>,
     /// The lines after the values and the flag.
     remarks: Vec<Line>,
+}
+
+/// The state of a holder that is not simply up to date.
+#[derive(Clone, Copy, PartialEq)]
+struct Flag {
+    words: &'static str,
+    /// Whether it is harm, and so red.
+    is_bad: bool,
 }
 
 impl Label<'_> {
@@ -71,8 +79,14 @@ impl Label<'_> {
     pub(super) fn lines(&self, style: LabelStyle, is_apart: bool) -> Vec<Line> {
         let names =
             is_apart.then(|| Line::new(TextStyle::Bold, &shared_names(&self.nodes, style.width)));
-        let flag =
-            self.flag.map_or_default(|flag| wrapped(TextStyle::Bold, flag, style.width, true));
+        let flag = self.flag.map_or_default(|Flag { words, is_bad }| {
+            wrapped(
+                if is_bad { TextStyle::Bold } else { TextStyle::Note },
+                words,
+                style.width,
+                is_bad,
+            )
+        });
         [Vec::from_iter(names), self.value_lines(style, is_apart), flag, self.remarks.clone()]
             .concat()
     }
@@ -229,24 +243,22 @@ impl<'view> RingPicture<'view> {
         }
     }
 
-    fn flag(&self, holder: &HolderFrame, hidden: &[RingDetail]) -> Option<&'static str> {
+    fn flag(&self, holder: &HolderFrame, hidden: &[RingDetail]) -> Option<Flag> {
         let state = &self.frame.nodes[holder.node.index()];
-        if !state.up || state.paused {
-            return format::node_state(state);
-        }
-        if state.wipe_count > 0 && state.key_count + state.tombstone_key_count == 0 {
-            return Some(text!("wiped"));
-        }
-        let Some(divergence) = holder.divergence.filter(|_| !hidden.contains(&RingDetail::Flags))
-        else {
-            return state.is_slow().then_some(text!("slow"));
+        let is_empty = state.key_count + state.tombstone_key_count == 0;
+        let words = match holder.divergence.filter(|_| !hidden.contains(&RingDetail::Flags)) {
+            _ if !state.up || state.paused => format::node_state(state)?,
+            _ if state.wipe_count > 0 && is_empty => text!("wiped"),
+            None => state.is_slow().then_some(text!("slow"))?,
+            Some(Divergence::Stale) if state.is_slow() => text!("slow, stale"),
+            Some(Divergence::Stale) => text!("stale"),
+            Some(Divergence::Concurrent) => text!("concurrent"),
+            // Nobody was promised that a failed write is stored.
+            Some(Divergence::LacksFailedWrite) => {
+                return Some(Flag { words: text!("lacks a failed write"), is_bad: false });
+            }
         };
-        Some(match divergence {
-            Divergence::Stale if state.is_slow() => text!("slow, stale"),
-            Divergence::Stale => text!("stale"),
-            Divergence::LacksFailedWrite => text!("lacks a failed write"),
-            Divergence::Concurrent => text!("concurrent"),
-        })
+        Some(Flag { words, is_bad: true })
     }
 
     /// Tells a screen reader what the labels say, including those that do not fit.
@@ -259,7 +271,8 @@ impl<'view> RingPicture<'view> {
                 [] => text!("had nothing").to_owned(),
                 values => format!("{} {}", text!("was"), describe_values(&borrowed(values))),
             });
-            let parts = [Some(label.role.clone()), duty, label.flag.map(str::to_owned), former];
+            let flag = label.flag.map(|flag| flag.words.to_owned());
+            let parts = [Some(label.role.clone()), duty, flag, former];
             label.role = parts.into_iter().flatten().collect::<Vec<_>>().join(", ");
         }
         for label in Label::shared(labels) {

@@ -8,8 +8,8 @@ use super::faults::side_badges;
 use super::line::{LINE_HEIGHT, Line, borrowed, describe_values, phrases};
 use super::rooms::LEAST_WIDTH_WITH_SIDES;
 use super::{LayoutInput, RingLayout, RingPicture};
-use crate::drawing::Point;
 use crate::drawing::scene::{Align, Paint, Rect, Size, Text, TextStyle};
+use crate::drawing::{Curve, Point};
 use crate::format;
 
 /// The head and the shoulders of a person, as an SVG path in a square of 32 units around the origin.
@@ -70,17 +70,18 @@ impl PlacedPerson {
         Rect::new(centre, self.area.width, LINE_HEIGHT - 2.0)
     }
 
-    /// Returns the point at which a line from her figure to `target` is clear of the figure and the texts.
-    pub(super) fn edge_towards(&self, target: Point) -> Point {
+    /// Returns the part of a route from her figure that is clear of the figure and the texts.
+    pub(super) fn clear_part(&self, route: Curve) -> Curve {
         let figure = self.figure();
-        let is_clear = |point: &Point| {
-            let spot = Rect::square(*point, 8.0);
+        let is_covered = |point: Point| {
+            let spot = Rect::square(point, 8.0);
             let is_above_texts = point.y < figure.centre.y + FIGURE_SIZE / 2.0;
-            !figure.overlaps(spot)
-                && (!self.outline.overlaps(spot) || (is_above_texts && target.y < point.y))
+            figure.overlaps(spot) || (self.outline.overlaps(spot) && !is_above_texts)
         };
-        let mut points = (0..30).map(|step| figure.centre.towards(target, f64::from(step) / 30.0));
-        points.find(is_clear).unwrap_or(target)
+        let last_covered =
+            route.points(40).zip(0_u32..).filter(|(point, _)| is_covered(*point)).last();
+        let hidden = last_covered.map_or(0.0, |(_, step)| f64::from(step + 1) / 40.0);
+        route.reversed().until(1.0 - hidden.min(0.8)).reversed()
     }
 }
 

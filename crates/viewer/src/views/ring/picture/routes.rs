@@ -51,11 +51,8 @@ impl RingLayout {
         let people =
             self.people.iter().filter(|placed| placed.person == own || placed.side == node.side);
         let person = people.min_by_key(|placed| placed.person != own)?;
-        let mut route = self.route_from_person(person, node, is_repair);
-        if other == to {
-            route.0.reverse();
-        }
-        Some(route)
+        let route = self.route_from_person(person, node, is_repair);
+        Some(if other == to { route.reversed() } else { route })
     }
 
     /// Returns the straightest way between two nodes that stays inside their circle, and clear of the other nodes.
@@ -118,8 +115,7 @@ impl RingLayout {
         };
         // The bend does not depend on her texts, which change when the answer arrives.
         let curves = control_points.map(|point| Curve([from, point, node.edge_towards(point)]));
-        let [_, control_point, end] = cheapest(curves, &cost).0;
-        Curve([person.edge_towards(control_point), control_point, end])
+        person.clear_part(cheapest(curves, &cost))
     }
 
     /// Returns the cost of passing the nodes other than `ends`, and of crossing a partition without need.
