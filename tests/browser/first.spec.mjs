@@ -153,14 +153,15 @@ test('a line partitions the ring, and a click opens a node or holds a message', 
   await expect(ringside.node('B')).toHaveAccessibleName(/^Node B, down/);
   await expect(ringside.button('Restart')).toBeFocused();
 
-  const { x, y, width, height } = await ringside.ring.boundingBox();
+  const { x, width } = await ringside.ring.boundingBox();
   const pane = await page.getByRole('region', { name: 'The ring' }).boundingBox();
-  await page.mouse.move(pane.x + 2, y + 0.63 * height);
+  const y = (node.y + node.height + (await ringside.node('D').boundingBox()).y) / 2;
+  await page.mouse.move(pane.x + 2, y);
   await page.mouse.down();
-  await page.mouse.move(x + width - 10, y + 0.63 * height, { steps: 3 });
+  await page.mouse.move(x + width - 10, y, { steps: 3 });
   await page.mouse.up();
   await expect(ringside.ring).toHaveAccessibleName(/It is partitioned: A, B, E \| C, D\./);
   await settle(page);
   const line = await ringside.ring.locator('.as-bad').boundingBox();
-  expect(Math.abs(line.y + line.height / 2 - (y + 0.63 * height))).toBeLessThan(3);
+  expect(Math.abs(line.y + line.height / 2 - y)).toBeLessThan(3);
 });

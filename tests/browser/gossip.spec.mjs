@@ -15,9 +15,8 @@ test('a partition makes the others suspect a running node, and phi crosses the t
   await ringside.runPast(5, { timeout: 30_000 });
   await ringside.pause();
 
-  await ringside.look('Ring');
-  await ringside.actOn('E', 'Cut off');
-  await ringside.look('Gossip');
+  await ringside.node('E').click();
+  await ringside.click('Cut off');
   await playUntil('All other running nodes suspect E.');
   await expect(ringside.sentence).toContainText('E is running');
 

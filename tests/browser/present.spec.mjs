@@ -109,7 +109,7 @@ test('in the second window, each group of a picture keeps its element while a mo
   });
   await page.getByLabel('Key', { exact: true }).fill('pizza');
   await runFor(page, 4_000);
-  await screenShows(screen.locator('.scene svg').getByText('key pizza'));
+  await screenShows(screen.locator('.scene svg').getByText('key “pizza”'));
   expect(await screen.evaluate(() => globalThis.renamed)).toEqual([]);
   await screen.close();
 });

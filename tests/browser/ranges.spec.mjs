@@ -15,10 +15,11 @@ test('a bar opens the panel of its node, and a join is compared with hash mod n'
   await expect(page.getByRole('button', { name: 'Machine size' })).toBeVisible();
   await page.keyboard.press('Escape');
   await ringside.click('Add a node');
-  await expect(ringside.sentence).toContainText('F joins, and relieves');
-  const [onRing, modN] = (await ringside.sentence.innerText()).match(/\d+(?=%)/g).map(Number);
-  expect(onRing).toBeLessThan(modN / 2);
+  await expect(ringside.sentence).toContainText('F joins, and takes ownership');
   await expect(ringside.picture).toContainText('hash mod n');
+  const [onRing] = (await ringside.sentence.innerText()).match(/\d+(?=%)/);
+  const [, modN] = (await ringside.picture.textContent()).match(/hash mod n, (\d+)%/);
+  expect(Number(onRing)).toBeLessThan(modN / 2);
   await ringside.click('Last join');
   await expect(ringside.picture).not.toContainText('hash mod n');
 });

@@ -221,7 +221,8 @@ fn a_handover_lists_exactly_the_keys_that_get_another_owner() {
             assert!(lab.step(), "a node joins in {name}");
         }
         let after = lab.cluster().ring();
-        let handover = ranges::handover(&lab, last_member_change(&lab).expect("a node has joined"));
+        let change = last_member_change(&lab).expect("a node has joined");
+        let handover = ranges::handover(&lab, change).expect("the ring has nodes");
         let nodes = before.nodes().len() as u64;
         let mut moved_by_modulo = 0;
         for number in 0..5_000 {
@@ -239,7 +240,9 @@ fn a_handover_lists_exactly_the_keys_that_get_another_owner() {
             moved_by_modulo += u32::from(position % nodes != position % (nodes + 1));
         }
         assert!(
-            (f64::from(moved_by_modulo) / 5_000.0 - handover.modulo_share).abs() < 0.02,
+            (f64::from(moved_by_modulo) / 5_000.0 - handover.modulo_share.expect("one change"))
+                .abs()
+                < 0.02,
             "{name}"
         );
     }

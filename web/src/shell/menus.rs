@@ -10,7 +10,9 @@ use ringside_viewer::state::puzzle_address;
 use ringside_viewer::state::theme::Theme;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Chunk, LayoutMessage, Message, StageLook, ViewModel, WindowMessage};
+use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
+use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use crate::browser::{offline, storage};
@@ -85,6 +87,14 @@ pub(crate) fn share_button(runtime: &Runtime, model: &ViewModel) -> Html {
     }
 }
 
+/// Does what the button "Share" does, which Stage hides. Opening its menu closes the other.
+fn open_share_menu(runtime: &Runtime) {
+    runtime.send(UrlMessage::Share);
+    if let Some(menu) = gloo::utils::document().get_element_by_id(SHARE_MENU) {
+        _ = menu.unchecked_ref::<HtmlElement>().show_popover();
+    }
+}
+
 /// Renders the menu of the bar.
 pub(crate) fn main_menu(runtime: &Runtime, model: &ViewModel) -> Html {
     let entry =
@@ -107,6 +117,8 @@ pub(crate) fn main_menu(runtime: &Runtime, model: &ViewModel) -> Html {
             <div hidden={!model.can_redo}>{ entry(text!("Redo"), Message::Redo) }</div>
             if model.has_stage_bar() {
                 { dialog_entry(runtime, MAIN_MENU, text!("Runs"), Dialog::Runs) }
+                <button type="button" onclick={runtime.callback(open_share_menu)}>{ text!("Share") }</button>
+                { dialog_entry(runtime, MAIN_MENU, text!("Export a report or a file"), Dialog::Export) }
             }
             if shows_run {
                 { dialog_entry(runtime, MAIN_MENU, text!("Edit or open a scenario"), Dialog::Editor) }

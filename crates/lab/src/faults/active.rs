@@ -55,6 +55,11 @@ impl ActiveFaults {
         active
     }
 
+    /// Lists the nodes of the ring, in the cluster's view.
+    pub(crate) fn ring(&self) -> &[NodeId] {
+        &self.ring
+    }
+
     pub(crate) fn apply(&mut self, transition: Transition<'_>) {
         match transition {
             Transition::Begin(Fault::Down(node)) => self.stop(node),

@@ -8,7 +8,7 @@ pub(crate) mod gossip;
 pub(crate) mod hazards;
 mod interest;
 mod interventions;
-mod latest_join;
+pub(crate) mod latest_join;
 mod line;
 mod marks;
 mod mechanisms;
@@ -21,6 +21,7 @@ mod own_reads;
 mod phases;
 pub(crate) mod ring;
 mod run_checker;
+pub(crate) mod suspicions;
 pub(crate) mod verdict;
 pub(crate) mod versions;
 
@@ -118,5 +119,6 @@ observers! {
     own_reads: own_reads::OwnReads,
     phases: Phases,
     phi: Option<PhiRecorder>,
+    suspicions: suspicions::Suspicions,
     user_operations: UserOperations,
 }

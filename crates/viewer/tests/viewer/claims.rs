@@ -150,14 +150,15 @@ const CLAIMS: &[(&str, &[Step])] = &[
         Tokens(TokenChoice::Random(8)), LargestShare("32%"), Draws("was 37%"),
         Tokens(TokenChoice::Random(64)), LargestShare("24%"), Draws("was 37%"),
     ]),
-    ("with virtual nodes, a new node relieves everybody", &[
-        Traffic(false), Tokens(TokenChoice::Even), AddNode, Says("F joins, and relieves only"),
-        Tokens(TokenChoice::Random(64)), AddNode, Says("relieves every other node"),
+    ("a new node takes ownership from one neighbour or from all, and copies from N nodes", &[
+        Traffic(false), Tokens(TokenChoice::Even), AddNode, Says("F joins, and takes ownership only from C."),
+        Says("10% of the ring changes its owner. 50% is copied to F. C, D and E give up copies."), Draws("C, D and E give up copies."),
+        Tokens(TokenChoice::Random(64)), AddNode, Says("takes ownership from every other node"),
     ]),
     ("one neighbour inherits a node's range, but with virtual nodes all do", &[
-        Traffic(false), Tokens(TokenChoice::Random(1)), Leave, Says("alone takes over"), Draws("C → "),
+        Traffic(false), Tokens(TokenChoice::Random(1)), Leave, Says("its ownership passes only to"), Draws("C → "),
         Bars(|bars| gains(bars).len() == 1 && (gains(bars)[0] - bars[2].former.unwrap_or(0.0)).abs() < 1e-9),
-        Tokens(TokenChoice::Random(64)), Leave, Says("every other node takes over a part"),
+        Tokens(TokenChoice::Random(64)), Leave, Says("its ownership passes to every other node"),
         Bars(|bars| gains(bars).len() == bars.len() - 1 && gains(bars).iter().all(|gain| *gain < 0.09)),
     ]),
     ("twice the tokens own twice as much", &[

@@ -66,7 +66,7 @@ fn two_quick_changes_are_both_named_and_neither_gets_the_credit() {
     watch(&mut tab, 1);
     tab.set_quorum(3, 3, 2);
     let caption = watch(&mut tab, 6);
-    assert_says(&caption, "Healed; R 3, W 2: failed requests fell from");
+    assert_says(&caption, "Healed and R 3, W 2: failed requests fell from");
     assert_eq!(caption.split(". ").count(), 2, "it has only figures: {caption}");
 }
 
@@ -93,7 +93,7 @@ fn a_repair_is_not_blamed_for_the_stale_copies_of_an_outage() {
 }
 
 #[test]
-fn of_many_changes_the_caption_names_three_and_the_phase_keeps_all() {
+fn the_caption_counts_many_changes_and_the_phase_keeps_all() {
     let mut tab = with_traffic();
     watch(&mut tab, 4);
     tab.act_on(A, "Slow");
@@ -101,7 +101,7 @@ fn of_many_changes_the_caption_names_three_and_the_phase_keeps_all() {
     tab.set_quorum(3, 2, 2);
     tab.set_quorum(3, 2, 1);
     tab.send(Message::SwitchMechanism(Mechanism::AntiEntropy, true));
-    assert_says(watch(&mut tab, 4), "B down; R 2, W 1; Anti-entropy on;\u{a0}…: ");
+    assert_says(watch(&mut tab, 4), "After 4 changes: ");
     assert_eq!(chart(&tab).phases.last().expect("a phase").changes.len(), 4);
 }
 

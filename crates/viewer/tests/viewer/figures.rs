@@ -9,7 +9,6 @@ use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::views::staleness::NodeColumn;
 use ringside_viewer::views::staleness::picture::Chart;
-use ringside_viewer::views::staleness::strips::Folding;
 use ringside_viewer::{LayoutMessage, Mechanism, ViewFrame};
 
 use crate::harness::{C, Tab, assert_says};
@@ -45,7 +44,7 @@ fn two_changes_of_the_traffic_are_both_named() {
     tab.send(Command::Workload(Workload { keys: 300, ..tab.cluster().workload }));
     tab.send(Command::Workload(Workload { read_share: 0.5, ..tab.cluster().workload }));
     tab.play_for_ms(4_000);
-    assert_says(tab.caption(), "300 keys; 50% reads");
+    assert_says(tab.caption(), "300 keys and 50% reads");
 }
 
 #[test]
@@ -111,17 +110,21 @@ fn nodes_shows_the_sides_and_who_serves_stale_reads() {
 }
 
 #[test]
-fn stale_reads_never_fold_and_failures_stay_open_after_they_have_left_the_chart() {
+fn a_plot_folds_while_nothing_has_happened_in_it() {
     let mut tab = after_ten_seconds();
-    assert_eq!(chart(&tab).strips[1].folding, Folding::WhileZero);
+    let open_plots = |tab: &Tab| {
+        let data = chart(tab);
+        let open = data.strips.iter().filter(|strip| !strip.is_idle);
+        open.map(|strip| strip.title.clone()).collect::<Vec<_>>()
+    };
+    assert_eq!(open_plots(&tab), ["Stale reads"]);
     tab.click_partition();
     tab.play_for_ms(5_000);
     tab.take(Offer::Heal);
-    for wait_ms in [5_000, 70_000] {
+    for (wait_ms, has_failures) in [(5_000, true), (70_000, false)] {
         tab.play_for_ms(wait_ms);
-        let data = chart(&tab);
-        assert_eq!(data.strips[1].folding, Folding::WithoutRoom);
-        let on_stage = Chart::of_strips(&data, Size { width: 470.0, height: 290.0 });
+        assert_eq!(open_plots(&tab).contains(&"Failed requests".to_owned()), has_failures);
+        let on_stage = Chart::of_strips(&chart(&tab), Size { width: 470.0, height: 290.0 });
         assert!(on_stage.areas_of_cases()[0].0.height > 20.0);
     }
 }

@@ -228,7 +228,7 @@ fn a_small_tree_is_drawn_whole_with_its_keys_and_each_node_keeps_its_side() {
         .texts()
         .filter(|(text, _)| text.content == "=" && text.style != TextStyle::Huge)
         .count();
-    assert_eq!(signs, 2 * 7);
+    assert_eq!(signs, 2 * 3, "the four hashes that differed have no sign");
 }
 
 #[test]
@@ -562,4 +562,25 @@ fn another_n_names_the_replicas_that_the_range_gains_or_loses() {
     assert_says(tab.caption(), "This range is now on D too.");
     tab.set_quorum(2, 1, 2);
     assert_says(tab.caption(), "This range is no longer on C");
+}
+
+#[test]
+fn what_an_exchange_has_found_stays_until_the_next_write_or_comparison() {
+    let mut tab = with_lost_write();
+    watch_repair(&mut tab);
+    tab.wait_ms(3_000);
+    let texts = |tab: &Tab| scene_texts(&tab.scene()).join(" | ");
+    for words in ["| differed |", "equal now", "| was "] {
+        assert_says(texts(&tab), words);
+    }
+    tab.click_read();
+    tab.wait_ms(20_000);
+    assert_says(texts(&tab), "| differed |");
+
+    tab.send(MerkleMessage::Compare);
+    for _ in 0..20 {
+        tab.wait_ms(1_000);
+        assert!(!texts(&tab).contains("differed"), "{}", tab.caption());
+    }
+    assert_says(tab.caption(), "found the roots equal");
 }

@@ -150,7 +150,7 @@ fn the_news_of_a_join_can_be_followed_and_ends_with_its_time() {
     let time = ringside_viewer::format::wait(took);
     assert_eq!(headline(&tab), format!("All 5 other running nodes knew of F after {time}."));
     tab.scrub_to(Instant::from_us((began_at + took).as_us() - 1));
-    assert_says(tab.scene().description, "F is unknown");
+    assert_says(tab.scene().description, "Nodes that know of F: 4 of 5 now.");
 }
 
 #[test]

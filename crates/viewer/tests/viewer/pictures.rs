@@ -41,7 +41,7 @@ pub(crate) fn assert_readable(tab: &Tab, context: &str) {
         assert_no_text_is_hidden(&scene, &context);
         assert_has_few_words(&scene, &context);
         if let ViewFrame::Versions(frame) = &tab.model().snapshot.view_frame {
-            crate::versions::assert_ancestry_is_drawn(&frame.lineage, &scene, &context);
+            crate::versions::assert_ancestry_is_drawn(&frame.lineage, &scene, size, &context);
         }
     }
 }

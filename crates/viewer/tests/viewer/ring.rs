@@ -134,7 +134,7 @@ fn a_new_node_stands_at_its_token_from_the_start_and_takes_the_place_of_a_replic
     assert_says(tab.caption(), "F joins, and becomes a replica of 9 of 16 keys.");
     assert_shows(&tab, &["joining", "hands over to F"]);
     tab.show_ranges();
-    assert_shows(&tab, &["C → F", "10%", "was 20%", "with hash mod n: 83%"]);
+    assert_shows(&tab, &["C → F", "10%", "was 20%", "With hash mod n, 83% change owner."]);
     tab.send(Shortcut::ToggleRanges);
     tab.play_for_ms(20_000);
     assert_says(tab.scene().description, "Its replicas are A, B, F.");

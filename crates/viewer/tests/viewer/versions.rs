@@ -6,7 +6,8 @@ use ringside_lab::settings::Order;
 use ringside_lab::views::versions::Lineage;
 use ringside_lab::{Command, Person};
 use ringside_viewer::drawing::Point;
-use ringside_viewer::drawing::scene::{Paint, Scene, Shape};
+use ringside_viewer::drawing::scene::{Paint, Scene, Shape, Size};
+use ringside_viewer::pictures::scene_of;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::ViewKind;
@@ -20,7 +21,12 @@ use crate::ring::assert_shows;
 
 /// Asserts that each card stands after the cards of its ancestors, and that a line joins it to the nearest of them.
 #[track_caller]
-pub(crate) fn assert_ancestry_is_drawn(lineage: &Lineage, scene: &Scene, context: &str) {
+pub(crate) fn assert_ancestry_is_drawn(
+    lineage: &Lineage,
+    scene: &Scene,
+    room: Size,
+    context: &str,
+) {
     let card = |version: usize| {
         let key = format!("{} {}", lineage.versions[version].dot, lineage.key);
         let group = scene.groups.iter().find(|group| group.key == key)?;
@@ -30,11 +36,20 @@ pub(crate) fn assert_ancestry_is_drawn(lineage: &Lineage, scene: &Scene, context
         Some((version, sides))
     };
     let cards: Vec<_> = (0..lineage.versions.len()).filter_map(card).collect();
-    let is_narrow = scene.size.width < 700.0;
+    let is_narrow = room.width < 700.0;
     for (newer, [end, _]) in &cards {
         let ancestors = cards.iter().filter(|(older, _)| lineage.descends(*newer, *older));
         for (older, [left, right]) in ancestors.clone() {
             let names = [older, newer].map(|version| lineage.versions[*version].name());
+            if lineage.current.len() > 1 && lineage.current.contains(older) {
+                // The siblings of a false conflict stand side by side, after their other ancestors.
+                let last = cards.iter().map(|(_, [left, _])| left.x).fold(0.0, f64::max);
+                assert!(
+                    (left.x - last).abs() < 1.0,
+                    "{context}: {names:?} is not in the last column"
+                );
+                continue;
+            }
             let is_after = if is_narrow { left.y < end.y } else { right.x < end.x };
             assert!(is_after, "{context}: {names:?} are out of order");
             let expected = if lineage.edges.contains(&(*older, *newer)) {
@@ -219,7 +234,7 @@ fn a_write_that_a_plain_vector_loses_is_called_neither_replaced_nor_concurrent_b
     tab.look(ViewKind::Versions);
     tab.play_until(|model| model.snapshot.caption.detail.contains("is lost"));
     let scene = tab.scene();
-    assert_says(&scene.description, "; lost.");
+    assert_says(&scene.description, "; lost; read by client.");
     assert!(!scene.description.contains("replaced"), "{}", scene.description);
     let texts = scene_texts(&scene);
     assert!(texts.iter().any(|text| text == "but ordered clocks"), "{texts:?}");
@@ -309,4 +324,55 @@ fn a_branch_keeps_its_lane_whichever_side_writes() {
         assert_eq!(lanes(&tab), first_lanes, "after a write by {person:?}");
         assert_readable(&tab, "a branch that has grown");
     }
+}
+
+#[test]
+fn one_card_grows_and_its_reader_stays_after_a_later_write() {
+    let mut tab = Tab::quiet();
+    tab.write_at(A, "red");
+    tab.read_at(A);
+    tab.look(ViewKind::Versions);
+    let room = Size { width: 1_000.0, height: 470.0 };
+    let scene = scene_of(&tab.viewer, room).expect("a picture");
+    assert_eq!(scene.size, Size { width: 500.0, height: 235.0 });
+    assert!(scene.groups.iter().any(|group| group.key == "reader"));
+    tab.write_at(A, "green");
+    assert_says(scene_texts(&tab.scene()).join(" | "), "read by ");
+    assert_readable(&tab, "an earlier read");
+}
+
+#[test]
+fn a_merge_of_lists_marks_the_item_that_a_sibling_had_removed() {
+    let mut tab = Tab::quiet();
+    tab.write_at(A, "milk, bread");
+    tab.play_for_ms(1_000);
+    tab.read_at(C);
+    tab.set_quorum(3, 1, 1);
+    tab.click_partition();
+    tab.write_at(C, "milk");
+    tab.write_at(A, "milk, bread, eggs");
+    tab.send(Command::Heal);
+    tab.set_quorum(3, 3, 1);
+    tab.look(ViewKind::Versions);
+    assert!(!tab.scene().description.contains("is back"));
+    tab.send(VersionsMessage::Merge);
+    tab.play_for_ms(3_000);
+    for words in ["bread is back", "without bread"] {
+        assert_says(scene_texts(&tab.scene()).join(" | "), words);
+    }
+    assert_readable(&tab, "a merge of lists");
+}
+
+#[test]
+fn a_false_conflict_is_compared_and_named_and_its_dropped_entry_is_marked() {
+    let mut tab = crate::harness::Browser::default().open("?scenario=truncation&step=4");
+    tab.wait_until(|model| {
+        matches!(model.snapshot.view_frame, ViewFrame::Versions(_))
+            && !model.playing
+            && model.seeking.is_none()
+    });
+    for words in ["concurrent", "a false conflict", "entry A dropped"] {
+        assert_says(scene_texts(&tab.scene()).join(" | "), words);
+    }
+    assert_says(tab.scene().description, "vector clock A dropped, C 1, D 1");
 }

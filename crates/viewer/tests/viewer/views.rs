@@ -27,7 +27,7 @@ fn twins(tab: &Tab) -> Rc<TwinsFrame> {
     frame.clone()
 }
 
-fn gossip(tab: &Tab) -> Rc<GossipFrame> {
+pub(crate) fn gossip(tab: &Tab) -> Rc<GossipFrame> {
     let ViewFrame::Gossip(frame) = &tab.model().snapshot.view_frame else {
         panic!("Gossip is not open")
     };
@@ -208,14 +208,14 @@ fn ranges_shows_the_shares_and_a_join_and_leaves_a_request_to_one_key() {
         "8 tokens for each node at random. Share of the ring. A: ",
     );
     tab.send(Message::AddNode);
-    assert_says(tab.caption(), "F joins, and relieves ");
+    assert_says(tab.caption(), "F joins, and takes ownership from ");
     assert_says(tab.caption(), "17% of the ring changes its owner.");
-    assert_says(tab.caption(), "modulo the number of nodes, 83% would.");
+    assert_says(tab.scene().description, "With hash mod n, 83% change owner.");
     assert_says(tab.scene().description, "F: 17% was 0%.");
     tab.send(RangesMessage::ShowHandover(false));
     assert_says(tab.scene().description, "8 tokens for each node");
     tab.send(Message::AddNode);
-    assert_says(tab.caption(), "G joins");
+    assert_says(tab.caption(), "F and G join.");
     tab.play_for_ms(10);
     tab.click_read();
     assert!(!tab.model().layout.shows_ranges());

@@ -99,7 +99,7 @@ pub(super) fn more(runtime: &Runtime, model: &ViewModel, requests: &RequestContr
     });
     let entries = html! {
         <>
-            <div onclick={close_after_button}>
+            <div onclick={close_after_button} onsubmit={|_| close_menus()}>
                 { requests.fields(runtime) }
                 { requests.remarks(runtime) }
                 { switches(runtime, &model.snapshot.frame.settings) }

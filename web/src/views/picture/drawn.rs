@@ -203,7 +203,11 @@ impl Painter for ScenePainter {
         let (size, unit_px) = self.fit.get();
         let scene = (self.source.scene)(viewer, size).map(Rc::new);
         if scene.as_ref() != last.as_ref().map(|(_, scene)| scene) {
-            self.setter.set(scene.clone().map(|scene| DrawnScene { scene, unit_px }));
+            let drawn = |scene: Rc<Scene>| DrawnScene {
+                unit_px: unit_px * size.width / scene.size.width,
+                scene,
+            };
+            self.setter.set(scene.clone().map(drawn));
         }
         *last = scene.map(|scene| (snapshot, scene));
     }

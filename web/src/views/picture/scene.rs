@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use ringside_language::{text, translated};
-use ringside_viewer::drawing::scene::{ArrowButton, EventButton, Rect};
+use ringside_language::translated;
+use ringside_viewer::drawing::scene::{ArrowButton, EventButton};
 use ringside_viewer::modes::example::ExampleMessage;
 use ringside_viewer::modes::lesson::{LessonFrame, LessonMessage};
 use ringside_viewer::state::selection::MenuSubject;
@@ -12,7 +12,7 @@ use yew::prelude::*;
 
 use super::{DrawnScene, SceneSource, use_scene};
 use crate::runtime::{Runtime, use_runtime};
-use crate::views::ring::FlyingMessages;
+use crate::views::ring::{FlyingMessages, node_buttons};
 
 /// The props of `ScenePicture`.
 #[derive(PartialEq, Properties)]
@@ -42,6 +42,7 @@ pub(crate) fn ScenePicture(
         <div ref={room} class="scene">
             if let Some(drawn) = &drawn {
                 { drawn.svg() }
+                { drawn.scene.ring.as_ref().map(|layout| node_buttons(&runtime, drawn, layout)) }
                 if drawn.scene.has_moving_layer() {
                     <FlyingMessages {source} drawn={drawn.clone()} playing={*playing} />
                 }
@@ -83,33 +84,17 @@ fn event_button(runtime: &Runtime, button: &EventButton, drawn: &DrawnScene) -> 
     }
 }
 
-/// Renders the parts of the picture that a student can tap in a lesson: the hashes that answer a question, and the nodes.
+/// Renders the hashes that a student can tap to answer a lesson's question.
 fn lesson_buttons(runtime: &Runtime, frame: &LessonFrame, drawn: &DrawnScene) -> Option<Html> {
-    let model = runtime.model();
-
     let text = &frame.lesson.as_ref()?.text;
-    let button = |class: &'static str, area: Rect, label: String, onclick: Callback<MouseEvent>| {
-        html! { <button type="button" {class} style={drawn.style_over(area)} aria-label={label} {onclick} /> }
-    };
     let choices = frame.question_to_answer().into_iter().flat_map(|question| &question.choices);
     let hashes = choices.enumerate().filter_map(|(index, choice)| {
         let (_, area) =
             drawn.scene.hashes.iter().find(|(number, _)| Some(*number) == choice.hash)?;
-        Some(button(
-            "over handle is-choice",
-            *area,
-            translated(text.get(&choice.id)).to_owned(),
-            runtime.send_callback(LessonMessage::Tap(index)),
-        ))
+        Some(html! {
+            <button type="button" class="over handle is-choice" style={drawn.style_over(*area)}
+                aria-label={translated(text.get(&choice.id)).to_owned()} onclick={runtime.send_callback(LessonMessage::Tap(index))} />
+        })
     });
-    let nodes = model.snapshot.members.iter().filter_map(|&node| {
-        let area = drawn.scene.ring.as_ref()?.node(node)?.disc.bounds();
-        Some(button(
-            "over handle",
-            area,
-            text!("Node {node}"),
-            runtime.send_callback(SelectionMessage::InspectNode(node)),
-        ))
-    });
-    Some(hashes.chain(nodes).collect())
+    Some(hashes.collect())
 }

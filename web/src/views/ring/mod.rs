@@ -10,4 +10,4 @@ pub(super) mod ranges;
 
 pub(crate) use all_keys::ring_with_all_keys;
 pub(crate) use messages::FlyingMessages;
-pub(crate) use picture::{moving_ring, ring, ring_with_ranges};
+pub(crate) use picture::{moving_ring, node_buttons, ring, ring_with_ranges};

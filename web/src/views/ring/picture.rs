@@ -54,7 +54,7 @@ pub(crate) fn ring_with_ranges(runtime: &Runtime, model: &ViewModel) -> Html {
     let tools = html! {
         <>
             if model.offers_settings() {
-                { virtual_nodes(runtime, TokenChoice::of(&model.scenario)) }
+                { virtual_nodes(runtime, model) }
                 // At most four controls stand above a picture.
                 if tools.is_empty() {
                     { node_count(runtime, &model.scenario, model.snapshot.ring.topology.members.len()) }
@@ -99,8 +99,14 @@ fn node_count(runtime: &Runtime, scenario: &Scenario, count: usize) -> Html {
 }
 
 /// Renders the list of the ways to place tokens. It also has the run's own way, if that is none of the usual ones.
-fn virtual_nodes(runtime: &Runtime, present: Option<TokenChoice>) -> Html {
-    let value = present.map_or_else(|| text!("from the scenario").to_owned(), TokenChoice::label);
+fn virtual_nodes(runtime: &Runtime, model: &ViewModel) -> Html {
+    let value = match (TokenChoice::of(&model.scenario), &model.snapshot.view_frame) {
+        (Some(TokenChoice::Even), ViewFrame::Ranges(frame)) if !frame.is_even() => {
+            text!("now uneven").to_owned()
+        }
+        (Some(choice), _) => choice.label(),
+        (None, _) => text!("from the scenario").to_owned(),
+    };
     let mut labels = Vec::from(TokenChoice::LISTED.map(TokenChoice::label));
     if !labels.contains(&value) {
         labels.push(value.clone());
@@ -201,25 +207,13 @@ fn layers(
     let model = runtime.model();
     let is_read_only = model.embedding == Some(Embedding::ReadOnly);
     let asking = layout.people.iter().find_map(|person| Some((person.area, person.request?)));
-    // The scene can be one snapshot behind the model.
-    let state_of = |node: NodeId| model.snapshot.frame.nodes.get(node.index());
-    let node_button = |placed: &PlacedNode| {
-        let node = placed.node;
-        let shows_replicas = !model.selection.hides(RingDetail::Walk);
-        let name = describe_node(&model.snapshot.frame, state_of(node)?, shows_replicas);
-        Some(html! {
-            <NodeButton key={node.0} {node} {name} style={drawn.style_over(placed.disc.bounds())}
-                is_selected={model.selection.nodes.contains(&node)} {is_read_only} />
-        })
-    };
-    let by_number = model.snapshot.members.iter().filter_map(|node| layout.node(*node));
     html! {
         <>
             { drawn.svg() }
             if !is_read_only {
                 <Ground layout={layout.clone()} drawn={drawn.clone()} />
             }
-            <div>{ for by_number.filter_map(node_button) }</div>
+            { node_buttons(runtime, drawn, layout) }
             if !layout.group_buttons.is_empty() {
                 <div>{ for layout.group_buttons.iter().map(|(group, area)| group_button(*group, Some(drawn.anchor_style(*area)))) }</div>
                 <div>{ runtime.render(Chunk::GroupPickers, &model) }</div>
@@ -232,6 +226,25 @@ fn layers(
             <FlyingMessages {source} drawn={drawn.clone()} playing={model.playing} {is_read_only} />
         </>
     }
+}
+
+/// Renders a button over each node of a ring.
+pub(crate) fn node_buttons(runtime: &Runtime, drawn: &DrawnScene, layout: &RingLayout) -> Html {
+    let model = runtime.model();
+    let is_read_only = model.embedding == Some(Embedding::ReadOnly);
+    // The scene can be one snapshot behind the model.
+    let state_of = |node: NodeId| model.snapshot.frame.nodes.get(node.index());
+    let node_button = |placed: &PlacedNode| {
+        let node = placed.node;
+        let shows_replicas = !model.selection.hides(RingDetail::Walk);
+        let name = describe_node(&model.snapshot.frame, state_of(node)?, shows_replicas);
+        Some(html! {
+            <NodeButton key={node.0} {node} {name} style={drawn.style_over(placed.disc.bounds())}
+                is_selected={model.selection.nodes.contains(&node)} {is_read_only} />
+        })
+    };
+    let by_number = model.snapshot.members.iter().filter_map(|node| layout.node(*node));
+    html! { <div>{ for by_number.filter_map(node_button) }</div> }
 }
 
 #[derive(PartialEq, Properties)]

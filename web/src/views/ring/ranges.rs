@@ -23,7 +23,13 @@ pub(crate) fn details(ranges: &RangesFrame, frame: &Frame) -> Html {
         text!("Replica of"),
         text!("Stale keys"),
     ];
-    let nodes = frame.nodes.iter().zip(&ring.nodes).map(|(node, shares)| node_row(node, shares));
+    let nodes =
+        frame.nodes.iter().zip(&ring.nodes).map(|(node, shares)| node_row(ranges, node, shares));
+    let nodes_title = if ranges.handover.is_some() {
+        text!("Nodes, with their shares after the change")
+    } else {
+        text!("Nodes")
+    };
     let fetch_heads = [text!("To"), text!("From"), text!("Share of the ring"), text!("Done")];
     let mut keys: Vec<&KeyPoint> = ring.keys.iter().collect();
     sort_by_key(&mut keys, |key| std::cmp::Reverse((key.agreement, key.request_count)));
@@ -38,7 +44,7 @@ pub(crate) fn details(ranges: &RangesFrame, frame: &Frame) -> Html {
             if let Some(load) = &ranges.load {
                 { text_table(text!("Messages"), &[text!("Kind"), text!("A second"), text!("For each request")], cost_rows(load)) }
             }
-            { text_table(text!("Nodes"), &node_heads, nodes.collect()) }
+            { text_table(nodes_title, &node_heads, nodes.collect()) }
             if !ring.fetches.is_empty() {
                 { text_table(text!("Ranges being handed over"), &fetch_heads, ring.fetches.iter().take(MAX_ROWS).map(fetch_row).collect()) }
             }
@@ -47,14 +53,15 @@ pub(crate) fn details(ranges: &RangesFrame, frame: &Frame) -> Html {
     }
 }
 
-fn node_row(node: &NodeFrame, shares: &HashRingNode) -> Vec<String> {
+fn node_row(ranges: &RangesFrame, node: &NodeFrame, shares: &HashRingNode) -> Vec<String> {
+    let [owned, replicated] = ranges.describe_shares(node.id);
     let otherwise = if shares.replica_share > 0.0 { text!("up") } else { text!("not in the ring") };
     vec![
         node.id.to_string(),
         format::node_state(node).unwrap_or(otherwise).to_owned(),
         format::thousands(node.key_count.into()),
-        format::whole_percent(shares.primary_share),
-        format::whole_percent(shares.replica_share),
+        owned,
+        replicated,
         format::thousands(shares.backlog.into()),
     ]
 }

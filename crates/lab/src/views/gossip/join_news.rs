@@ -2,6 +2,7 @@
 
 use ringside_store::{Duration, Instant, NodeId};
 
+use super::Hearing;
 use crate::lab::Lab;
 
 /// The news that a node joins.
@@ -11,8 +12,8 @@ pub struct JoinNews {
     pub node: NodeId,
     /// The time at which it was told to join.
     pub began_at: Instant,
-    /// The other running members that know of it.
-    pub informed: Vec<NodeId>,
+    /// The other running members that know of it, the earliest first.
+    pub informed: Vec<Hearing>,
     /// The other running members that do not.
     pub uninformed: Vec<NodeId>,
     /// The time that the news took to reach the informed nodes.
@@ -30,8 +31,11 @@ pub fn join_news(lab: &Lab) -> Option<JoinNews> {
     {
         return None;
     }
-    let others = lab.members().into_iter().filter(|node| *node != join.node).filter(is_running);
-    let (informed, uninformed) = others.partition(|node| join.informed.contains(node));
-    let took = join.last_informed_at.since(join.began_at);
+    let mut uninformed = lab.members();
+    uninformed.retain(|node| *node != join.node && is_running(node));
+    let mut informed = join.hearings.clone();
+    informed.retain(|hearing| uninformed.contains(&hearing.node));
+    uninformed.retain(|node| informed.iter().all(|hearing| hearing.node != *node));
+    let took = informed.last().map_or(Duration::ZERO, |last| last.at.since(join.began_at));
     Some(JoinNews { node: join.node, began_at: join.began_at, informed, uninformed, took })
 }

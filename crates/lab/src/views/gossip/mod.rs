@@ -3,6 +3,7 @@
 mod join_news;
 mod peer_views;
 mod phi_trace;
+mod suspicion_history;
 
 pub use join_news::{JoinNews, join_news};
 pub use peer_views::peer_views;
@@ -10,3 +11,7 @@ pub use peer_views::suspicion_level;
 pub use peer_views::{PeerView, PeerViewError, PeerViews, TrueNodeState};
 pub use phi_trace::PhiTrace;
 pub use phi_trace::phi_trace;
+pub use suspicion_history::{SuspicionHistory, suspicion_history};
+
+pub use crate::observers::latest_join::Hearing;
+pub use crate::observers::suspicions::CountStep;

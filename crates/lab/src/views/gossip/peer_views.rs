@@ -96,15 +96,14 @@ impl PeerViews {
     }
 }
 
-/// Returns how near a node is to suspecting another, from 0 just after a heartbeat to 1 at the threshold of its
+/// Returns how near a node is to suspecting another, from 0 just after a heartbeat, through 1 at the threshold of its
 /// failure detector. Returns `None` if the observer is down or does not monitor the subject.
 pub fn suspicion_level(lab: &Lab, observer: NodeId, subject: NodeId) -> Option<f64> {
     let stats = lab.run.cluster.heartbeat_stats((observer, subject))?;
-    let share = match lab.run.cluster.settings().gossip.detection {
+    Some(match lab.run.cluster.settings().gossip.detection {
         Detection::PhiAccrual { threshold } => stats.phi(lab.now()) / threshold,
         Detection::Timeout { after } => lab.now().since(stats.last).as_ms() / after.as_ms(),
-    };
-    Some(share.min(1.0))
+    })
 }
 
 /// Returns each node's view of each node, with the true states.

@@ -71,7 +71,11 @@ impl ClusterChange {
             (Subject::Fault(Fault::Cuts), Subject::Fault(ended)) => {
                 self.fault.is_none() && other.fault.is_none() && ended.nodes().len() == 2
             }
-            (Subject::Other(Aspect::Workload), Subject::Other(Aspect::Coordinator))
+            (Subject::OtherTraffic(TrafficAspect::Writers), Subject::OtherTraffic(aspect)) => {
+                *aspect != TrafficAspect::Writers
+            }
+            (Subject::OtherTraffic(TrafficAspect::Writers), Subject::ReadShare)
+            | (Subject::Other(Aspect::Workload), Subject::Other(Aspect::Coordinator))
             | (Subject::Other(Aspect::Latency), Subject::Other(Aspect::Legs))
             | (Subject::Other(Aspect::Legs), Subject::Other(Aspect::Regions)) => true,
             _ => false,

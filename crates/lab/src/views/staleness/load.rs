@@ -53,7 +53,7 @@ impl ClusterLoad {
     }
 
     /// Measures some whole seconds of the last minute.
-    pub(super) fn of(lab: &Lab, seconds: Range<u64>) -> Self {
+    pub fn of(lab: &Lab, seconds: Range<u64>) -> Self {
         let [start, end] = [seconds.start, seconds.end]
             .map(|second| lab.cluster().work_at(Instant::from_us(second * SECOND_US)));
         let length_s = (seconds.end - seconds.start).max(1) as f64;

@@ -80,7 +80,7 @@ impl State {
             Self::Rate(Some(rate)) => text!("{rate} requests/s", rate = rounded(*rate, 1)),
             Self::ReadShare(share) => text!("{share} reads", share = percent(*share)),
             Self::KeyCount(keys) => count!(*keys, "# key", "# keys"),
-            Self::SharedKeys(true) => text!("shared keys").to_owned(),
+            Self::SharedKeys(true) => text!("writing the same keys").to_owned(),
             Self::SharedKeys(false) => text!("one writer per key").to_owned(),
             Self::Popularity { popular, exponent } => popularity_label(*popular, *exponent),
             Self::Clients(clients) => count!(*clients, "# client", "# clients"),

@@ -159,6 +159,19 @@ impl Lineage {
         self.graph.descends(newer, older)
     }
 
+    /// Whether the store keeps two versions as siblings, although the writer of one had seen the other.
+    pub fn is_false_conflict(&self, one: usize, other: usize) -> bool {
+        [one, other].iter().all(|version| self.current.contains(version))
+            && (self.descends(one, other) || self.descends(other, one))
+    }
+
+    /// Returns the counter that truncation has dropped from an entry of a version's clock.
+    pub fn dropped_counter(&self, version: usize, entry: usize) -> Option<u64> {
+        let counter = |version: usize| self.versions[version].clock_entries[entry].latest();
+        let ancestors = (0..self.versions.len()).filter(|older| self.descends(version, *older));
+        ancestors.map(counter).max().filter(|seen| *seen > 0 && counter(version) == 0)
+    }
+
     /// Lists the indices of the versions by the time of their writes. Versions from before the record come last.
     pub fn newest_first(&self) -> Vec<usize> {
         let mut indices: Vec<usize> = (0..self.versions.len()).collect();
@@ -216,6 +229,18 @@ impl ClockEntry {
 /// Returns the lineage of a key.
 pub fn lineage(lab: &Lab, key: &str) -> Lineage {
     collect::lineage(lab, &lab.key(key))
+}
+
+/// Returns the client and the versions of the `shown` request if it has read a key, or else those of the user's last read of it.
+pub fn last_read(lab: &Lab, key: &str, shown: Option<RequestId>) -> Option<(ClientId, Vec<Dot>)> {
+    let log = &lab.observers.operation_log;
+    let of_user =
+        log.records().iter().rev().filter(|record| ClientId::of(record.request).is_user());
+    let records = shown.and_then(|request| log.get(request)).into_iter().chain(of_user);
+    records.filter(|record| record.key.name() == key).find_map(|record| {
+        let dots = record.read_result()?.iter().map(|version| version.dot);
+        Some((ClientId::of(record.request), dots.collect()))
+    })
 }
 
 /// Returns the writes among `dots` that `client` has not seen, so that its next write would not replace them.

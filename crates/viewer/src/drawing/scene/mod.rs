@@ -143,7 +143,7 @@ pub struct BarButton {
 /// A picture, as shapes that are ready to draw.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Scene {
-    /// The size that the scene is laid out for.
+    /// The size that the scene is laid out for. If that is less than its room, the scene is enlarged to fill the room.
     pub size: Size,
     /// The groups, from back to front.
     pub groups: Vec<ShapeGroup>,

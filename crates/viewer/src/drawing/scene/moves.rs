@@ -201,19 +201,24 @@ impl Scene {
                 group.moves.push((Move::Appear, first_half.delayed(beat.length_ms)));
             }
         }
+        // The two pictures fill the same room, but one may have larger units.
+        let scale = self.size.width / earlier.size.width;
+        let scaling = |beat| (self.size != earlier.size).then_some((Move::ScaleFrom(scale), beat));
+        let [during, after] = [beat, Beat::at(beat.end_ms())].map(scaling);
         for mut old in earlier.groups {
+            old.origin = Point::default().towards(old.origin, scale);
             let index = self.groups.iter().position(|group| group.key == old.key);
             if let Some(group) = index.map(|index| &mut self.groups[index]) {
                 let slide = (Move::slide(old.origin, group.origin), beat);
-                group.moves.push(slide);
+                group.moves.extend([slide].into_iter().chain(during));
                 if group.shapes == old.shapes {
                     continue;
                 }
                 group.moves.push((Move::Appear, halfway));
                 old.origin = group.origin;
-                old.moves = vec![slide, (Move::Vanish, halfway)];
+                old.moves = [slide, (Move::Vanish, halfway)].into_iter().chain(during).collect();
             } else {
-                old.moves = vec![(Move::Vanish, first_half)];
+                old.moves = [(Move::Vanish, first_half)].into_iter().chain(after).collect();
             }
             old.key.insert_str(0, "earlier ");
             old.is_passing = true;

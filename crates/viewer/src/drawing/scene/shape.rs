@@ -131,6 +131,10 @@ pub enum Paint {
     RepairedTick,
     /// A pale amber fill with an amber outline.
     StaleSign,
+    /// An amber fill.
+    Amber,
+    /// A pale blue fill with an outline in ink: a node that knows the news.
+    Informed,
     /// A dashed line in ink, along which keys have moved.
     Transfer,
     /// A dashed outline in ink: a replica that is being fetched.
@@ -210,6 +214,8 @@ impl Paint {
             Self::StaleTick => "as-stale-tick",
             Self::RepairedTick => "as-repaired-tick",
             Self::StaleSign => "as-stale-sign",
+            Self::Amber => "as-amber",
+            Self::Informed => "as-informed",
             Self::Transfer => "as-transfer",
             Self::Fetching => "as-fetching",
             Self::Tint(_) => "as-tint",

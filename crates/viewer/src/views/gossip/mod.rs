@@ -10,9 +10,11 @@ pub use spec::GossipViewMessage;
 use std::rc::Rc;
 
 use ringside_lab::format::list;
-use ringside_lab::views::gossip::{self, JoinNews, PeerView, PeerViews, PhiTrace};
+use ringside_lab::views::gossip::{
+    self, JoinNews, PeerView, PeerViews, PhiTrace, SuspicionHistory,
+};
 use ringside_lab::views::ring::Caption;
-use ringside_lab::{Duration, Endpoint, EntryKind, Lab, MessageKind, NodeId, Status};
+use ringside_lab::{Lab, NodeId, Status};
 use ringside_language::{count, text};
 
 use crate::format;
@@ -21,9 +23,6 @@ use crate::session::{Change, Session};
 use crate::state::mechanism::Mechanism;
 use crate::state::offer::Offer;
 use crate::state::view::ViewKind;
-
-/// How long, in virtual time, the picture shows a line between two nodes after they have gossiped.
-const GOSSIP_SHOWN_FOR: Duration = Duration::from_ms(200);
 
 /// One node's opinion of the state of another node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -83,8 +82,10 @@ pub struct GossipFrame {
     pub subject: NodeId,
     /// The opinion of each other running member about the subject.
     pub opinions: Vec<(NodeId, Opinion)>,
-    /// The sender and the receiver of each gossip message that arrived within the last `GOSSIP_SHOWN_FOR`.
-    pub recent_gossip: Vec<(NodeId, NodeId)>,
+    /// The news that the subject joins, if the picture is about that and not about suspicion.
+    pub news: Option<JoinNews>,
+    /// The number of nodes that have suspected the subject.
+    pub suspicions: Option<SuspicionHistory>,
     /// The observer's suspicion of the subject over time. The trace is recorded only while the details panel is open.
     pub phi_trace: Option<PhiTrace>,
 }
@@ -250,41 +251,25 @@ impl Feature for Gossip {
             ))
         };
         let others = snapshot.members.iter().filter(|node| **node != subject);
-        let opinions = others.filter_map(opinion).collect();
+        let opinions: Vec<(NodeId, Opinion)> = others.filter_map(opinion).collect();
+        let news = gossip::join_news(lab).filter(|news| {
+            news.node == subject
+                && !opinions.is_empty()
+                && opinions.iter().all(|(_, opinion)| *opinion != Opinion::Down)
+        });
         let frame = GossipFrame {
             peer_views,
             subject,
             opinions,
-            recent_gossip: recent_gossip(lab),
+            news,
+            suspicions: gossip::suspicion_history(lab, subject),
             phi_trace: gossip::phi_trace(lab),
         };
-        let news = gossip::join_news(lab).filter(|news| {
-            news.node == subject
-                && !frame.opinions.is_empty()
-                && frame.nodes_with_opinion(Opinion::Down).is_empty()
-        });
-        snapshot.caption = news.map_or_else(|| caption(&frame), |news| join_caption(&news));
+        snapshot.caption = frame.news.as_ref().map_or_else(|| caption(&frame), join_caption);
         snapshot.add_offers(session, Vec::from_iter(offer(&frame, session.lab())));
         snapshot.does_finding_lead = true;
         snapshot.view_frame = ViewFrame::Gossip(Rc::new(frame));
     }
-}
-
-fn recent_gossip(lab: &Lab) -> Vec<(NodeId, NodeId)> {
-    let recent_entries = lab
-        .journal(0..u64::MAX)
-        .rev()
-        .take_while(|entry| lab.now().since(entry.at) < GOSSIP_SHOWN_FOR);
-    let gossip = recent_entries.filter_map(|entry| match &entry.kind {
-        EntryKind::Delivered { message } if message.kind == MessageKind::Gossip => {
-            match (message.from, message.to) {
-                (Endpoint::Node(from), Endpoint::Node(to)) => Some((from, to)),
-                _ => None,
-            }
-        }
-        _ => None,
-    });
-    gossip.collect()
 }
 
 /// Returns the action that the caption offers as a button, if any. The offers lead the user through crashing and

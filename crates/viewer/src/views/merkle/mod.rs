@@ -26,7 +26,7 @@ use ringside_lab::views::merkle::{
 use ringside_lab::views::ring::{Topic, can_arrive};
 use ringside_lab::{
     ClientId, Command, Duration, EntryKind, Instant, Intervention, Lab, MessageKind, NodeId,
-    RequestId,
+    Operation, RequestId,
 };
 
 use crate::model::{Feature, Snapshot, ViewFrame};
@@ -217,7 +217,8 @@ impl Merkle {
 }
 
 /// Returns the pair's exchange since the last action, the exchange that this action has cut short, or the one that the
-/// ring's caption is about. It prefers one that repaired something. Traffic soon outdates an exchange.
+/// ring's caption is about. It prefers one that repaired something, which lasts until the trees are changed or compared again.
+/// Traffic soon outdates an exchange.
 fn current_exchange(
     session: &Session,
     pair: [NodeId; 2],
@@ -228,10 +229,18 @@ fn current_exchange(
     let last_change = lab.interventions().next_back().map(|entry| entry.at);
     let last_request = session.selected_operation().map(|operation| operation.invoked);
     let last_action = lab.commands().last().map(|(at, _)| *at).max(last_change).max(last_request);
+    let last_time_of = |is_wanted: fn(&Command) -> bool| {
+        lab.commands().iter().rfind(|(_, command)| is_wanted(command)).map(|(at, _)| *at)
+    };
+    let last_comparison = last_time_of(|command| matches!(command, Command::Sync(..)));
+    let shown_write =
+        session.selected_operation().filter(|shown| shown.operation != Operation::Get);
+    let last_write = last_time_of(may_change_trees).max(shown_write.map(|write| write.invoked));
+    let is_stopped = |summary: &ExchangeSummary| {
+        last_change == last_action && last_change.is_some_and(|at| is_cut_short(lab, summary, at))
+    };
     let is_current = |summary: &&ExchangeSummary| {
-        if last_change == last_action
-            && last_change.is_some_and(|at| is_cut_short(lab, summary, at))
-        {
+        if is_stopped(summary) {
             return !lab.workload().on || !session.is_playing();
         }
         // An exchange that is not slowed down would only flash.
@@ -242,11 +251,39 @@ fn current_exchange(
                 || session.guide.example().is_some();
         }
         let is_topic = matches!(topic, Topic::Repair(repair) if repair.task == summary.id);
-        (Some(summary.began_at) >= last_action || is_topic) && !lab.workload().on
+        let since = match (is_topic, summary.has_repaired) {
+            (true, _) => last_comparison,
+            (false, true) => last_write,
+            (false, false) => last_action,
+        };
+        Some(summary.began_at) >= since && !lab.workload().on
     };
     let of_pair =
         recent.iter().filter(|summary| pair.iter().all(|node| summary.ends.contains(node)));
-    of_pair.filter(is_current).min_by_key(|summary| !summary.has_repaired).map(|summary| summary.id)
+    let rank = |summary: &&ExchangeSummary| {
+        let is_news = Some(summary.began_at) >= last_action;
+        (!(is_stopped(summary) || (is_news && summary.has_repaired)), !summary.has_repaired)
+    };
+    of_pair.filter(is_current).min_by_key(rank).map(|summary| summary.id)
+}
+
+/// Whether a command can make what an earlier exchange has found out of date. Reads and faults that lose no data cannot.
+const fn may_change_trees(command: &Command) -> bool {
+    !matches!(
+        command,
+        Command::Get { .. }
+            | Command::Ask { operation: Operation::Get, .. }
+            | Command::Inform { .. }
+            | Command::InformPeople { .. }
+            | Command::Crash(_)
+            | Command::Restart(_)
+            | Command::Pause(_)
+            | Command::Resume(_)
+            | Command::Partition(_)
+            | Command::Isolate(_)
+            | Command::Cut(_)
+            | Command::Heal
+    )
 }
 
 /// Whether an exchange was running at the time of a change, and has failed or must fail since.

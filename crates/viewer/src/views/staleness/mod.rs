@@ -45,6 +45,7 @@ use ringside_lab::{CoordinatorChoice, Lab, NodeId, Quorum};
 use ringside_language::text;
 use ringside_planning::compare::QuorumChoice;
 
+pub(crate) use nodes::seconds_before_last_change;
 pub use nodes::{NodeCell, NodeColumn, NodeRow, NodeTable};
 pub(crate) use on_call::{chart_on_call, harm_chart, own_changes, page, table_on_call};
 pub use one_write::{TimeScale, WriteChart};

@@ -1,6 +1,7 @@
 //! The table "Nodes": how each node is doing.
 
 use std::cmp::Reverse;
+use std::ops::Range;
 
 use ringside_lab::axis::{Unit, format_value};
 use ringside_lab::format::rough_share_of;
@@ -185,7 +186,8 @@ pub(super) fn table(lab: &Lab, frame: &Frame, is_incident: bool) -> (NodeTable, 
     }
     let NodeFinding { mut finding, column, nodes: marked } = node_finding(lab, frame, &members);
     // In an incident, the time of the last change would give the fault away.
-    let former = if is_incident { Vec::new() } else { figures_before_last_change(lab) };
+    let earlier = seconds_before_last_change(lab).filter(|_| !is_incident);
+    let former = earlier.map_or_default(|seconds| node_figures(lab, seconds));
     if let Some(sentence) = describe_failover(frame, &members, &former) {
         finding.caption.detail = sentence;
     }
@@ -248,8 +250,8 @@ fn history(lab: &Lab) -> Vec<Vec<NodeFigures>> {
 }
 
 /// Returns the figures of all nodes in the last seconds before the last change, if there was traffic. It returns none once
-/// those seconds have left the history.
-fn figures_before_last_change(lab: &Lab) -> Vec<NodeFigures> {
+/// Returns the last whole seconds of traffic before the last change, as long as their figures are known.
+pub(crate) fn seconds_before_last_change(lab: &Lab) -> Option<Range<u64>> {
     let oldest = (lab.now().as_us() / SECOND_US).saturating_sub(HISTORY_POINTS * POINT_SECONDS);
     // A shorter phase is only a step on the way, as between a change of R and one of W.
     let before = lab.phases().array_windows().rev().find_map(|[phase, next]| {
@@ -258,10 +260,9 @@ fn figures_before_last_change(lab: &Lab) -> Vec<NodeFigures> {
         (start + POINT_SECONDS <= end)
             .then_some((phase.has_traffic && phase.reads > 0).then_some(start.max(oldest)..end))
     });
-    let seconds = before
+    before
         .flatten()
-        .filter(|seconds| seconds.start + POINT_SECONDS <= seconds.end && lab.workload().on);
-    seconds.map_or_default(|seconds| node_figures(lab, seconds))
+        .filter(|seconds| seconds.start + POINT_SECONDS <= seconds.end && lab.workload().on)
 }
 
 fn cell(

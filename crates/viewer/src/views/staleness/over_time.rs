@@ -12,11 +12,14 @@ use ringside_language::text;
 
 use super::experiment::{describe_convergence, list_repairs};
 use super::live::{empty_chart, fault_bands, points};
-use super::phase_caption::{Trends, phase_finding};
+use super::phase_caption::{FEW_STALE_COPIES, LEAST_FACTOR, Trends, phase_finding};
 use super::quantity::Quantity;
 use super::{ChartChoice, Finding};
 use crate::state::layout::ChartSpan;
-use crate::views::staleness::strips::{Figure, Folding, NamedPhase, Series, Strip, Strips};
+use crate::views::staleness::strips::{Figure, NamedPhase, Series, Strip, Strips};
+
+/// A second whose latency is this many times the usual one is a peak, and no noise.
+const PEAK_FACTOR: f64 = 4.0;
 
 /// Builds the chart and its caption.
 pub(super) fn chart(
@@ -101,12 +104,17 @@ pub(super) fn strips(
             .map(|phase| quantity.in_phase(phase).unwrap_or_else(|| Figure::unmeasured(phase.span)))
             .collect(),
     };
-    let strip = |title, quantity, unit, least_top| Strip {
-        name: Quantity::row_name(quantity).to_owned(),
-        is_subject: subjects.contains(&quantity),
-        folding: folding(quantity, &chart.phases),
-        case: Quantity::case(quantity),
-        ..Strip::new(title, unit, least_top, vec![line(quantity, "")])
+    let strip = |title, quantity, unit, least_top| {
+        let line = line(quantity, "");
+        let usual =
+            if quantity == Quantity::Backlog && lab.workload().on { FEW_STALE_COPIES } else { 0.0 };
+        Strip {
+            name: Quantity::row_name(quantity).to_owned(),
+            is_subject: subjects.contains(&quantity),
+            is_idle: highest(&line) <= usual,
+            case: Quantity::case(quantity),
+            ..Strip::new(title, unit, least_top, vec![line])
+        }
     };
     let mut stale = strip(text!("Stale reads"), Quantity::Stale, Unit::Share, 0.05);
     let failed = strip(text!("Failed requests"), Quantity::Failed, Unit::Share, stale.axis.to);
@@ -122,6 +130,7 @@ pub(super) fn strips(
     let waiting = Strip {
         name: Quantity::READ_P99.row_name().to_owned(),
         is_subject: quoted.is_some(),
+        is_idle: chosen.or(quoted).is_none() && waits.iter().all(is_steady),
         percentile: Some(percentile),
         note: Some(
             if percentile == Percentile::Median { text!("median") } else { percentile.name() }
@@ -154,8 +163,11 @@ pub(super) fn strips(
     let refused = strip(text!("Refused hints"), Quantity::RefusedHints, Unit::Count, 5.0);
     let missed_own = strip(text!("Own write missed"), Quantity::MissedOwn, Unit::Share, 0.05);
     let mut strips = vec![stale, failed, waiting, backlog];
-    strips
-        .extend([conflicts, lost].into_iter().filter(|strip| strip.is_subject || !strip.is_idle()));
+    for (strip, quantity) in [(conflicts, Quantity::Conflicts), (lost, Quantity::LostWrites)] {
+        if strip.is_subject || !strip.is_idle || has_left_zero(quantity, &chart.phases) {
+            strips.push(strip);
+        }
+    }
     strips.extend([refused, missed_own].into_iter().filter(|strip| strip.is_subject));
     strips
 }
@@ -179,14 +191,20 @@ pub(crate) fn describe_present_convergence(lab: &Lab) -> Option<String> {
     ))
 }
 
-fn folding(quantity: Quantity, phases: &[NamedPhase]) -> Folding {
-    let has_left_zero = |phase: &NamedPhase| {
+fn highest(line: &Series) -> f64 {
+    line.values.iter().filter_map(|(_, value)| *value).fold(0.0, f64::max)
+}
+
+/// Whether a latency is about the same in all phases, and has no peak.
+fn is_steady(line: &Series) -> bool {
+    let figures = line.figures.iter().map(|figure| figure.value).filter(|value| *value > 0.0);
+    let least = figures.clone().fold(f64::INFINITY, f64::min);
+    figures.fold(0.0, f64::max) < LEAST_FACTOR * least && highest(line) < PEAK_FACTOR * least
+}
+
+fn has_left_zero(quantity: Quantity, phases: &[NamedPhase]) -> bool {
+    phases.iter().any(|phase| {
         let part = quantity.counts(&phase.counts).map(|[part, _]| part);
-        part.or(quantity.events(phase.rare)).unwrap_or(phase.backlog) > 0
-    };
-    match quantity {
-        Quantity::Stale => Folding::Never,
-        _ if phases.iter().any(has_left_zero) => Folding::WithoutRoom,
-        _ => Folding::WhileZero,
-    }
+        part.or(quantity.events(phase.rare)) > Some(0)
+    })
 }

@@ -26,9 +26,9 @@ const SIGNIFICANT: f64 = 3.5;
 /// So do two shares that are this far apart, however few their requests are.
 const LARGE_DIFFERENCE: f64 = 0.1;
 /// A latency or a backlog counts as changed if it has grown or shrunk by this factor.
-const LEAST_FACTOR: f64 = 1.3;
+pub(super) const LEAST_FACTOR: f64 = 1.3;
 /// A backlog must also differ by this much, because the writes on their way make some stale copies.
-const FEW_STALE_COPIES: f64 = 12.0;
+pub(super) const FEW_STALE_COPIES: f64 = 12.0;
 
 /// The quantities that may lead although the change is not meant to move them, the most important first.
 const BY_IMPORTANCE: [Quantity; 8] = [
@@ -102,8 +102,8 @@ pub(super) fn phase_finding(
         .unwrap_or_else(|| describe_alone(present));
     let mut subjects: Vec<Quantity> = shifts.iter().map(|shift| shift.quantity).collect();
     let mut sentences = shifts.into_iter().map(|shift| shift.sentence);
-    let headline =
-        format!("{}: {}", capitalised(&present.name()), sentences.next().unwrap_or_default());
+    let name = present.name_in_caption(before.is_some());
+    let headline = format!("{}: {}", capitalised(&name), sentences.next().unwrap_or_default());
     let reason = strain.or(claim.reason);
     let mut detail: Vec<String> =
         sentences.map(|sentence| capitalised(&sentence)).chain(reason).collect();

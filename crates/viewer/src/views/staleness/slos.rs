@@ -81,7 +81,14 @@ fn strip(lab: &Lab, slos: &SloStatus, index: usize, seconds: &[Window]) -> Optio
         (Unit::Ms, &TIME_LIMITS_MS[..])
     };
     let line = Series {
-        values: points(seconds, &|second| indicator_in(lab, indicator, second)),
+        values: points(seconds, &|second| match indicator {
+            // A loss is counted in the second in which it is found, which may have fewer writes.
+            Indicator::LostWrites => Some(
+                (Quantity::LostWrites.in_second(lab, second)? / second.writes.max(1) as f64)
+                    .min(1.0),
+            ),
+            _ => indicator_in(lab, indicator, second),
+        }),
         figures: Vec::from_iter(
             status.value.map(|value| Figure::at(0.0, value, figure(status, value))),
         ),

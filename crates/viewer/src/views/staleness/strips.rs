@@ -4,7 +4,7 @@ use ringside_lab::Duration;
 use ringside_lab::axis::{Axis, Scale, Tick, Unit, format_value, round_step};
 use ringside_lab::fault_history::BRIEF_PHASE;
 use ringside_lab::faults::Fault;
-use ringside_lab::format::{configured_duration_ms, measured_duration_ms};
+use ringside_lab::format::{configured_duration_ms, list, measured_duration_ms};
 use ringside_lab::plot::Table;
 use ringside_lab::slo::{READS_FOR_A_RATE, Severity};
 use ringside_lab::story::Percentile;
@@ -96,6 +96,19 @@ impl NamedPhase {
         Some(text!("age {typical}, worst {worst}"))
     }
 
+    /// Names what a caption is about: its last change. If the figures are compared with earlier ones, no other change may be
+    /// left out, so a second one is named too, and more are counted.
+    pub fn name_in_caption(&self, is_compared: bool) -> String {
+        let labels: Vec<String> =
+            main_changes(&self.changes).iter().map(ClusterChange::label).collect();
+        match &labels[..] {
+            [] => self.name(),
+            [.., last] if !is_compared => last.clone(),
+            [_] | [_, _] => list(&labels),
+            many => text!("after {number} changes", number = many.len()),
+        }
+    }
+
     /// Names its changes, such as `partition` or `healed; R 2, W 2`.
     pub fn name(&self) -> String {
         short_name(&self.changes, MAX_NAMED_CHANGES)
@@ -111,7 +124,8 @@ pub struct Strip {
     pub title: String,
     /// Whether the caption is about it, which makes it taller.
     pub is_subject: bool,
-    pub folding: Folding,
+    /// Whether nothing has happened in it, so that it folds to its title and its figures.
+    pub is_idle: bool,
     /// The vertical axis, which is linear.
     pub axis: Axis,
     /// The lines. The first is solid, a second is dashed, and a third is grey.
@@ -126,16 +140,6 @@ pub struct Strip {
     pub percentile: Option<Percentile>,
     /// The kind of case that a click on the plot opens.
     pub case: Option<CaseKind>,
-}
-
-/// When a strip shrinks to its title and its figures.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Folding {
-    WhileZero,
-    /// It has left zero earlier in the run, and folds only for lack of room.
-    WithoutRoom,
-    /// The strip of the stale reads.
-    Never,
 }
 
 /// One quantity over time.
@@ -362,7 +366,7 @@ impl Strip {
             name: String::new(),
             title: title.to_owned(),
             is_subject: false,
-            folding: Folding::WhileZero,
+            is_idle: false,
             axis,
             lines,
             slo: None,
@@ -371,13 +375,6 @@ impl Strip {
             percentile: None,
             case: None,
         }
-    }
-
-    /// Whether it needs no plot, because no line has left zero.
-    pub(crate) fn is_idle(&self) -> bool {
-        self.folding == Folding::WhileZero
-            && self.slo.is_none()
-            && self.lines.iter().flat_map(|line| &line.values).all(|(_, value)| *value <= Some(0.0))
     }
 
     /// Names one of its lines in full.

@@ -84,7 +84,7 @@ fn one_version(lineage: &Lineage, version: usize) -> Caption {
 
 fn two_siblings(lineage: &Lineage, one: usize, other: usize) -> Caption {
     let [first, second] = [one, other].map(|version| name(lineage, version));
-    if lineage.descends(one, other) || lineage.descends(other, one) {
+    if lineage.is_false_conflict(one, other) {
         return Caption::new(
             text!("A false conflict: the store keeps both {first} and {second}."),
             text!(

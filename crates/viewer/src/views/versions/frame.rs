@@ -2,9 +2,8 @@
 
 use std::rc::Rc;
 
-use ringside_lab::frame::OperationFrame;
 use ringside_lab::views::versions::{Lineage, WriteOutcome};
-use ringside_lab::{Dot, NodeId, Person};
+use ringside_lab::{ClientId, Dot, NodeId, Person};
 use ringside_language::text;
 
 /// The maximum number of versions of one generation that are drawn.
@@ -21,7 +20,7 @@ pub struct VersionsFrame {
     pub lineage: Lineage,
     /// The current versions and the losers that are drawn.
     pub newest: Vec<usize>,
-    /// The generations of the newest versions alone. A false conflict or a wrong clock can make several.
+    /// The generations of the newest versions alone. A wrong clock can make several.
     pub newest_generations: Vec<Vec<usize>>,
     /// The generations of the versions that matter most: the newest versions, their parents, and a common ancestor.
     pub generations: Vec<Vec<usize>>,
@@ -40,8 +39,8 @@ pub struct VersionsFrame {
     pub(super) sides: Vec<Vec<NodeId>>,
     /// The frame from which the cards move, while a version is born.
     pub(super) earlier: Option<Rc<Self>>,
-    /// The shown request. The versions that it has returned are marked.
-    pub(super) read: Option<OperationFrame>,
+    /// The client of the last read, and the versions that it got.
+    pub(super) last_read: Option<(ClientId, Vec<Dot>)>,
 }
 
 impl VersionsFrame {
@@ -88,7 +87,7 @@ impl VersionsFrame {
             compares_clocks: true,
             sides: Vec::new(),
             earlier: None,
-            read: None,
+            last_read: None,
         }
     }
 
@@ -96,19 +95,50 @@ impl VersionsFrame {
         versions.iter().map(|version| self.lineage.versions[*version].dot).collect()
     }
 
-    /// Says that the write of a version has failed, and that the shown read has returned it.
-    pub fn notes(&self, version: usize) -> Vec<String> {
-        let version = &self.lineage.versions[version];
-        let failed =
-            (version.outcome == WriteOutcome::Failed).then(|| text!("write failed").to_owned());
-        let read = self.read.as_ref().filter(|read| {
-            let mut returned = read.outcome.iter().flat_map(|outcome| &outcome.versions);
-            returned.any(|returned| returned.dot == version.dot.to_string())
-        });
-        let reader = read
-            .map(|read| Person::of(read.client).map_or(text!("client").to_owned(), Person::name));
-        failed.into_iter().chain(reader.map(|who| text!("read by {who}"))).collect()
+    /// Names the reader of a version, if the last read has returned it.
+    pub(super) fn describe_reader(&self, version: usize) -> Option<String> {
+        let (client, dots) = self.last_read.as_ref()?;
+        let who = Person::of(*client).map_or(text!("client").to_owned(), Person::name);
+        dots.contains(&self.lineage.versions[version].dot).then(|| text!("read by {who}"))
     }
+
+    /// Lists what has gone wrong with a version: its write has failed, its clock was truncated, or it has a part in the
+    /// return of a removed item.
+    pub(super) fn warnings(&self, version: usize) -> Vec<String> {
+        let lineage = &self.lineage;
+        let has_failed = lineage.versions[version].outcome == WriteOutcome::Failed;
+        let mut warnings = Vec::from_iter(has_failed.then(|| text!("write failed").to_owned()));
+        for (entry, actor) in
+            lineage.actors.iter().enumerate().filter(|_| self.newest.contains(&version))
+        {
+            warnings.extend(
+                lineage.dropped_counter(version, entry).map(|_| text!("entry {actor} dropped")),
+            );
+        }
+        for merge in &self.newest {
+            let Some((item, remover)) = returned_item(lineage, *merge) else { continue };
+            let item = crate::format::short_key(item);
+            warnings.extend((*merge == version).then(|| text!("{item} is back")));
+            warnings.extend((remover == version).then(|| text!("without {item}")));
+        }
+        warnings
+    }
+}
+
+/// Returns an item that a merge of lists has brought back, with the merged sibling that had removed it.
+fn returned_item(lineage: &Lineage, merge: usize) -> Option<(&str, usize)> {
+    let items = |version: usize| -> Vec<&str> {
+        let value = lineage.versions[version].value.as_deref().unwrap_or_default();
+        value.trim_matches(['[', ']', '{', '}']).split([',', '+']).map(str::trim).collect()
+    };
+    let edges = lineage.edges.iter().filter(|(_, child)| *child == merge);
+    let parents: Vec<usize> = edges.map(|(parent, _)| *parent).collect();
+    let is_common = |older: &usize| parents.iter().all(|parent| lineage.descends(*parent, *older));
+    let list = items((0..lineage.versions.len()).rfind(is_common).filter(|_| parents.len() > 1)?);
+    let mut kept = items(merge).into_iter().filter(|item| list.len() > 1 && list.contains(item));
+    kept.find_map(|item| {
+        Some((item, *parents.iter().find(|parent| !items(**parent).contains(&item))?))
+    })
 }
 
 /// Sorts versions from the top lane to the bottom lane. Of two branches, the one that began first stays on top, however
@@ -120,13 +150,15 @@ fn sort_by_lane(lineage: &Lineage, versions: &mut [usize]) {
     });
 }
 
-/// Groups versions into generations, oldest first. Each version is in the latest generation that precedes all its descendants.
+/// Groups versions into generations, oldest first. Each version is in the latest generation that precedes all its descendants,
+/// but the siblings of a false conflict stand side by side, as the store sees them.
 fn generations(lineage: &Lineage, mut versions: Vec<usize>) -> Vec<Vec<usize>> {
     sort_by_lane(lineage, &mut versions);
     let mut generations = Vec::new();
     loop {
         let (older, generation): (Vec<usize>, Vec<usize>) = versions.iter().partition(|index| {
-            versions.iter().any(|other| other != *index && lineage.descends(*other, **index))
+            let is_sibling = lineage.current.len() > 1 && lineage.current.contains(index);
+            !is_sibling && versions.iter().any(|other| lineage.descends(*other, **index))
         });
         if generation.is_empty() {
             return generations;

@@ -263,7 +263,8 @@ impl Feature for Versions {
         frame.compares_clocks =
             !session.guide.hides_answers() && !session.selection.hides(RingDetail::Flags);
         frame.sides.clone_from(&snapshot.sides);
-        frame.read = snapshot.frame.operation.clone().filter(|_| snapshot.ring.answer.is_some());
+        let shown = snapshot.ring.answer.as_ref().map(|answer| answer.request);
+        frame.last_read = versions::last_read(session.lab(), &frame.lineage.key, shown);
         let drawn_versions = frame
             .history
             .iter()

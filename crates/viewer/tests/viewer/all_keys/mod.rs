@@ -495,3 +495,28 @@ fn a_large_store_gets_no_count_of_conflicts_before_its_keys_are_counted() {
     tab.wait_ms(500);
     assert_says(tab.caption(), "keys are in conflict.");
 }
+
+#[test]
+fn counts_wait_for_the_end_of_a_partition_and_the_caption_follows_the_conflicts() {
+    let mut tab = under_traffic(1, 1, 1);
+    tab.change_settings(|settings| settings.hints.on = true);
+    tab.click_partition();
+    watch(&mut tab, 8_000);
+    tab.send(Message::TakeOffer(Offer::ShareKeys));
+    watch(&mut tab, 8_000);
+    let has_node_counts = |tab: &Tab| {
+        let scene = tab.scene();
+        let mut notes = scene.groups.iter().filter(|group| group.key.starts_with("notes"));
+        notes.any(|group| !group.shapes.is_empty())
+    };
+    assert!(!has_node_counts(&tab) && !drawn(&tab).contains("hint"), "{}", drawn(&tab));
+    assert_says(drawn(&tab), "keys in conflict");
+    assert!(
+        !tab.caption().contains("stayed at 0%") && !tab.caption().contains(';'),
+        "{}",
+        tab.caption()
+    );
+    tab.send(Command::Heal);
+    watch(&mut tab, 200);
+    assert!(has_node_counts(&tab));
+}

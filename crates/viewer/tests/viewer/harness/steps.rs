@@ -185,10 +185,13 @@ impl Tab {
         self.send(offer);
     }
 
+    /// The room for which [`Self::scene`] lays out a picture.
+    pub(crate) const SCENE_SIZE: Size = Size { width: 990.0, height: 470.0 };
+
     /// Returns the picture of the open view on a laptop.
     #[track_caller]
     pub(crate) fn scene(&self) -> Scene {
-        scene_of(&self.viewer, Size { width: 990.0, height: 470.0 }).expect("the view has a scene")
+        scene_of(&self.viewer, Self::SCENE_SIZE).expect("the view has a scene")
     }
 
     pub(crate) fn open_panel(&mut self, panel: SidePanel) {

@@ -120,13 +120,16 @@ pub(crate) struct Seen {
 /// Lists the groups that are visible now.
 pub(crate) fn visible(tab: &Tab) -> Vec<Seen> {
     let elapsed_ms = tab.viewer.motion_elapsed_ms().unwrap_or(f64::MAX);
+    let scene = tab.scene();
+    let zoom = Tab::SCENE_SIZE.width / scene.size.width;
     let seen = |group: ShapeGroup| {
         let pose = group.pose_at(elapsed_ms).unwrap_or(Pose::STILL);
-        let at = group.origin.moved(pose.offset.x, pose.offset.y);
+        let Point { x, y } = group.origin.moved(pose.offset.x, pose.offset.y);
+        let at = Point { x: zoom * x, y: zoom * y };
         let words = texts(&group).collect::<Vec<_>>().join(" ");
         (pose.opacity > 0.2).then_some(Seen { group, at, words })
     };
-    tab.scene().groups.into_iter().filter_map(seen).collect()
+    scene.groups.into_iter().filter_map(seen).collect()
 }
 
 /// Films the next motions, from the frame before them to the still picture.

@@ -298,7 +298,10 @@ pub(super) fn of_over_time(text: &str, chart: &Strips, snapshot: &Snapshot) -> O
     }
     let present = chart.phases.last()?;
     let Phase { stale, reads, failed, requests, .. } = present.counts;
-    if let Some(claim) = text.strip_prefix(&format!("{}: ", capitalised(&present.name()))) {
+    if let Some(claim) = text.strip_prefix(&format!(
+        "{}: ",
+        capitalised(&present.name_in_caption(chart.compared_phases()[1].is_some()))
+    )) {
         return if let Some([new]) = parts(claim, "* of the reads are stale.") {
             Some(stale_figure == new)
         } else if claim == "no read gets an answer." {

@@ -17,7 +17,17 @@ pub(super) fn of_ranges(text: &str, frame: &RangesFrame, snapshot: &Snapshot) ->
         }
         BarsKind::Work { limit, hot_key } => {
             let replicas = hot_key.iter().flat_map(|key| key.replicas.clone());
-            of_work(text, &frame.bars.rows, *limit, replicas.collect())
+            let is_running = |node: &NodeId| {
+                let state = &snapshot.frame.nodes[node.index()];
+                state.up && !state.paused
+            };
+            of_work(
+                text,
+                &frame.bars.rows,
+                *limit,
+                replicas.filter(is_running).collect(),
+                &is_running,
+            )
         }
     }
 }
@@ -58,6 +68,14 @@ fn of_shares(text: &str, frame: &RangesFrame, snapshot: &Snapshot) -> Option<boo
             && owned.any(|range| {
                 (key.position - range.start).rem_euclid(1.0) <= range.end - range.start
             })
+    } else if let Some([least, most]) = parts(text, "The shares now run from * to *.") {
+        [least, most]
+            .iter()
+            .zip(extremes(bars))
+            .all(|(figure, extreme)| (number(figure) - extreme).abs() <= 1.0)
+    } else if let Some([share]) = parts(text, "With evenly spaced tokens, the largest share is *.")
+    {
+        number(share) - extremes(bars)[0] <= 1.0 && bars.iter().any(|bar| bar.figure == share)
     } else if let Some([tokens, share]) = parts(text, "*, the largest share is *.") {
         let each = parts(tokens, "With * random tokens each").map_or("1", |[number]| number);
         (frame.ranges.len() / bars.len()).to_string() == each && number(share) >= extremes(bars)[1]
@@ -76,28 +94,52 @@ fn of_shares(text: &str, frame: &RangesFrame, snapshot: &Snapshot) -> Option<boo
 
 fn of_handover(text: &str, frame: &RangesFrame, moved: &str) -> Option<bool> {
     let handover = frame.handover.as_ref()?;
-    let subject = handover.change.node;
-    let own = handover
-        .transfers
-        .iter()
-        .filter(|transfer| [transfer.from, transfer.to].contains(&subject));
-    if let Some([share, _]) = parts(text, "* of the ring changes its owner.*") {
-        return Some(share == moved && (number(share) - 100.0 * handover.share()).abs() < 1.0);
+    let subject = handover.only_node();
+    let is_own = |nodes: &[NodeId; 2]| subject.is_none_or(|subject| nodes.contains(&subject));
+    let own = handover.transfers.iter().map(|transfer| [transfer.from, transfer.to]).filter(is_own);
+    let are =
+        |whom: &str, nodes: &[NodeId]| names(whom, nodes.iter().copied().collect::<BTreeSet<_>>());
+    if let Some([share, rest]) = parts(text, "* of the ring changes its owner.*") {
+        let are_copies_true = match (&handover.copies, parts(rest, " * is copied to *.*")) {
+            (Some(copies), Some([share, takers, rest])) if share != "Nothing" => {
+                let givers = parts(rest, " * give* up copies.").map(|[givers, _]| givers);
+                (number(share) - 100.0 * copies.share).abs() < 1.0
+                    && are(takers, &copies.takers)
+                    && givers.map_or(copies.givers.is_empty(), |givers| are(givers, &copies.givers))
+            }
+            (copies, _) => copies.as_ref().is_none_or(|copies| copies.takers.is_empty()),
+        };
+        return Some(
+            are_copies_true
+                && share == moved
+                && (number(share) - 100.0 * handover.share()).abs() < 1.0,
+        );
     }
     if let Some([number, _]) = parts(text, "* range* a new owner.") {
         return Some(number == own.count().to_string());
     }
-    let [node, verb, whom] = parts(text, "* *, and *.")?;
-    let mut others: BTreeSet<NodeId> =
-        own.flat_map(|transfer| [transfer.from, transfer.to]).collect();
+    let Some(subject) = subject else {
+        let (joined, rest) = text.split_once(" join").unwrap_or(("", text));
+        let left = rest
+            .trim_start_matches('s')
+            .trim_start_matches(", and ")
+            .split_once(" leave")
+            .map_or("", |(left, _)| left);
+        let is_list = |whom: &str, nodes: &[NodeId]| {
+            if whom.is_empty() { nodes.is_empty() } else { are(whom, nodes) }
+        };
+        return Some(is_list(joined, &handover.joined) && is_list(left, &handover.left));
+    };
+    let [node, verb, _, whom] = parts(text, "* *, and * ownership *.")?;
+    let mut others: BTreeSet<NodeId> = own.flatten().collect();
     others.remove(&subject);
     let is_everybody =
         frame.ranges.iter().all(|range| range.owner == subject || others.contains(&range.owner));
-    let whom = whom.trim_start_matches("relieves ").trim_start_matches("only ");
-    let whom = whom.trim_end_matches(" alone takes over").trim_end_matches(" take over");
-    let are_named =
-        if whom.starts_with("every other node") { is_everybody } else { names(whom, others) };
-    Some(node == subject.to_string() && (verb == "joins") == handover.change.joins && are_named)
+    let whom = ["passes ", "only ", "to ", "from "]
+        .iter()
+        .fold(whom, |whom, word| whom.trim_start_matches(word));
+    let are_named = if whom == "every other node" { is_everybody } else { names(whom, others) };
+    Some(node == subject.to_string() && (verb == "joins") == handover.left.is_empty() && are_named)
 }
 
 fn of_work(
@@ -105,6 +147,7 @@ fn of_work(
     bars: &[Bar],
     limit: Option<f64>,
     replicas: BTreeSet<NodeId>,
+    is_running: &dyn Fn(&NodeId) -> bool,
 ) -> Option<bool> {
     let is_overloaded = |bar: &&Bar| limit.is_some_and(|limit| bar.length > limit);
     let overloaded: BTreeSet<NodeId> =
@@ -113,9 +156,20 @@ fn of_work(
         names(nodes, overloaded)
     } else if let Some([_, nodes]) = parts(text, "One hot key loads its *: *.") {
         names(nodes, replicas)
-    } else if let Some([_, least, most, _]) = parts(text, "A node * * to * *") {
-        let [lowest, highest] = extremes(bars);
-        overloaded.is_empty() && number(least) <= lowest && number(most) >= highest
+    } else if text == "No replica of the hot key is running." {
+        replicas.is_empty()
+    } else if let Some([adjective, _, rates]) = parts(text, "A*node * *") {
+        let running: Vec<Bar> = bars.iter().filter(|bar| is_running(&bar.node)).cloned().collect();
+        let figures: Vec<f64> = rates
+            .split(' ')
+            .filter(|word| word.starts_with(|first: char| first.is_ascii_digit()))
+            .map(number)
+            .collect();
+        let mut expected = extremes(&running).to_vec();
+        expected.dedup();
+        overloaded.is_empty()
+            && figures == expected
+            && (running.len() == bars.len()) == (adjective == " ")
     } else if text.contains("infinitely fast") {
         limit.is_none()
     } else {

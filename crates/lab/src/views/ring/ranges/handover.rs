@@ -1,9 +1,11 @@
 //! The ranges that change hands when a node joins or leaves the ring.
 
 use ringside_sim::{EntryKind, Intervention};
-use ringside_sorted::sort_by;
+use ringside_sorted::{sort_by, sort_few};
 use ringside_store::{Instant, NodeId, Position, Ring, Token};
 
+use crate::analysis::fault_history::replay;
+use crate::faults::Transition;
 use crate::frame::FULL_TURN;
 use crate::lab::Lab;
 use crate::views::ring::join::n_before_clicks;
@@ -21,18 +23,37 @@ pub struct MemberChange {
     pub entry: u64,
 }
 
-/// What a join or a leave does to the owners of the ring (Dynamo, section 4.2). The owner of a range is the node whose
-/// token ends it.
+/// What the last join or leave does to the ring (Dynamo, section 4.2), together with the changes that it overlaps. The owner of
+/// a range is the node whose token ends it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Handover {
-    /// The join or the leave.
+    /// The last join or leave.
     pub change: MemberChange,
+    /// The nodes that the ring gains.
+    pub joined: Vec<NodeId>,
+    /// The nodes that it loses.
+    pub left: Vec<NodeId>,
     /// The ranges that get another owner, clockwise.
     pub transfers: Vec<RangeTransfer>,
-    /// The tokens once the change is complete.
+    /// The tokens once the changes are complete.
     pub tokens_after: Vec<Token>,
-    /// The share of all hashes that would get another owner if the owner were the hash modulo the number of nodes.
-    pub modulo_share: f64,
+    /// The share of the ring of which each node is a replica then.
+    pub replica_shares: Vec<(NodeId, f64)>,
+    /// What is copied, or `None` if N is 1, so that the owner has the only copy.
+    pub copies: Option<Copies>,
+    /// For a single change, the share of all hashes that would get another owner if that were the hash modulo the number of nodes.
+    pub modulo_share: Option<f64>,
+}
+
+/// The replicas that change in a handover.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Copies {
+    /// The share of the ring that gets a new replica, from 0 to 1.
+    pub share: f64,
+    /// The nodes that get copies.
+    pub takers: Vec<NodeId>,
+    /// The nodes that give copies up.
+    pub givers: Vec<NodeId>,
 }
 
 /// A range that gets another owner.
@@ -64,6 +85,14 @@ pub struct ReplicaChange {
 }
 
 impl Handover {
+    /// Returns the node that joins or leaves, if it is the only one.
+    pub fn only_node(&self) -> Option<NodeId> {
+        match (&self.joined[..], &self.left[..]) {
+            ([node], []) | ([], [node]) => Some(*node),
+            _ => None,
+        }
+    }
+
     /// Returns the share of the ring that gets another owner, from 0 to 1.
     pub fn share(&self) -> f64 {
         self.transfers.iter().map(|transfer| transfer.end - transfer.start).sum()
@@ -115,27 +144,82 @@ pub fn replica_change(lab: &Lab, key: &str) -> Option<ReplicaChange> {
     if lab.commands().last().is_some_and(|(last_action, _)| *last_action > at) {
         return None;
     }
-    let only_in = |one: &[NodeId], other: &[NodeId]| {
-        one.iter().copied().filter(|node| !other.contains(node)).collect()
-    };
     let change = ReplicaChange { former: only_in(&before, &after), new: only_in(&after, &before) };
     let is_change = !(change.former.is_empty() && change.new.is_empty());
     (is_change && cluster.preference_list(&key) == after).then_some(change)
 }
 
-/// Compares the ring of the present members with the node of a change and without it.
-pub fn handover(lab: &Lab, change: MemberChange) -> Handover {
-    let [before, after] = rings_around(lab, change);
-    let other_count =
-        lab.cluster().ring().nodes().iter().filter(|node| **node != change.node).count();
+/// Returns the members of the ring before and after the last join or leave, and the changes that it overlaps.
+pub fn members_around_last_change(lab: &Lab) -> [Vec<NodeId>; 2] {
+    let mut ring = lab.observers.interventions.first_faults.ring().to_vec();
+    let mut before = ring.clone();
+    // The nodes that were told to join (`true`) or to leave, and have not done so yet.
+    let mut pending: Vec<(NodeId, bool)> = Vec::new();
+    let mut last_at = None;
+    replay(lab, &mut |step, faults| {
+        if let Transition::Join(node) | Transition::Leave(node) | Transition::Remove(node) =
+            step.transition
+        {
+            if last_at.replace(step.at) != Some(step.at) && pending.is_empty() {
+                before.clone_from(&ring);
+            }
+            pending.retain(|(other, _)| *other != node);
+            pending.push((node, matches!(step.transition, Transition::Join(_))));
+        }
+        faults.ring().clone_into(&mut ring);
+        pending.retain(|(node, joins)| {
+            ring.contains(node) != *joins && !(*joins && faults.is_gone(*node))
+        });
+    });
+    ring.retain(|node| !pending.contains(&(*node, false)));
+    ring.extend(pending.iter().filter(|(_, joins)| *joins).map(|(node, _)| *node));
+    sort_few(&mut ring);
+    [before, ring]
+}
+
+/// Compares the rings before and after the last `change`. Returns `None` if every node was told to leave, because the last of
+/// them then stays.
+pub fn handover(lab: &Lab, change: MemberChange) -> Option<Handover> {
+    let [former, future] = members_around_last_change(lab);
+    if future.is_empty() {
+        return None;
+    }
+    let [before, after] =
+        [&former, &future].map(|nodes| lab.cluster().partitioning().ring(nodes.iter().copied()));
+    let n = lab.cluster().quorum().n();
+    let joined = only_in(&future, &former);
+    let left = only_in(&former, &future);
     // Of n (n + 1) consecutive hashes, only n have the same remainder by n and by n + 1.
-    let modulo_share = other_count as f64 / (other_count + 1) as f64;
-    Handover {
+    let fewer = former.len().min(future.len()) as f64;
+    Some(Handover {
         change,
+        modulo_share: (joined.len() + left.len() == 1).then_some(fewer / (fewer + 1.0)),
+        joined,
+        left,
         transfers: transfers(&before, &after),
         tokens_after: after.tokens().to_vec(),
-        modulo_share,
+        replica_shares: after.shares(n),
+        copies: (n > 1).then(|| copies(&before, &after, n)),
+    })
+}
+
+fn copies(before: &Ring, after: &Ring, n: u16) -> Copies {
+    let mut copies = Copies::default();
+    for (token, [start, end]) in common_ranges(before, after) {
+        let [former, future] = [before, after].map(|ring| ring.preference_list(token, n));
+        let takers = only_in(&future, &former);
+        copies.share += if takers.is_empty() { 0.0 } else { end - start };
+        copies.takers.extend(only_in(&takers, &copies.takers));
+        copies.givers.extend(only_in(&only_in(&former, &future), &copies.givers));
     }
+    sort_few(&mut copies.takers);
+    sort_few(&mut copies.givers);
+    copies
+}
+
+/// Lists the nodes of `one` that `other` lacks.
+fn only_in(one: &[NodeId], other: &[NodeId]) -> Vec<NodeId> {
+    one.iter().copied().filter(|node| !other.contains(node)).collect()
 }
 
 /// Lists the stretches that get a new replica through a change, clockwise. Each is as long as possible.

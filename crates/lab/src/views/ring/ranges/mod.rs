@@ -13,6 +13,7 @@ pub use handover::handover;
 pub use handover::last_member_change;
 pub(crate) use handover::transfers;
 pub use handover::{
-    Gain, Handover, MemberChange, RangeTransfer, ReplicaChange, gains, replica_change,
+    Copies, Gain, Handover, MemberChange, RangeTransfer, ReplicaChange, gains,
+    members_around_last_change, replica_change,
 };
 pub use shares::shares_with_one_token;

@@ -5,6 +5,7 @@
 //! and a shape. The `try_*` methods of `Scene` draw only if there is room.
 
 mod crossing;
+mod findings;
 mod layout;
 mod range;
 mod ripple;
@@ -100,6 +101,7 @@ pub(crate) fn draw(frame: &MerkleFrame, lab: &Lab, marks: &ValueMarks, size: Siz
         );
     }
     scene.hash_places = picture.nodes.iter().map(|placed| picture.places(placed)).collect();
+    picture.draw_findings(&mut scene);
     picture.draw_clocks(&mut scene);
     scene
 }
@@ -154,12 +156,12 @@ impl Picture<'_> {
         scene.text(Text::big(beside_root, name).aligned(Align::End).bad_if(is_down));
         for placed in &self.nodes {
             let Some(parent) = placed.parent.map(|parent| &self.nodes[parent]) else { continue };
-            let is_on_trail = match self.exchange.summary {
-                Some(_) => placed.node.differed == Some(true),
-                None => placed.node.differs() || self.is_written(side, placed.node),
-            };
+            let is_on_trail = self.exchange.summary.is_none()
+                && (placed.node.differs() || self.is_written(side, placed.node));
             let paint = if placed.node.level() > parent.node.level() + 1 {
                 Paint::Dashed
+            } else if placed.node.differed == Some(true) {
+                Paint::StaleTick
             } else if is_on_trail {
                 Paint::Strong
             } else {
@@ -227,8 +229,7 @@ impl Picture<'_> {
         let is_leaf = node.level() == self.trees.depth;
         let write = self.frame.write.as_ref().filter(|_| self.is_written(side, node));
         let paint = match node.differed {
-            Some(_) if node.differs() => Paint::Ink,
-            Some(true) => Paint::Selected,
+            Some(true) => Paint::StaleSign,
             _ if write.is_some() => Paint::Selected,
             _ if self.is_skipped(placed) => Paint::Shade,
             _ => Paint::Sign,
@@ -242,7 +243,8 @@ impl Picture<'_> {
         );
         if let Some(write) = write {
             scene.value(self.marks, write.value.as_deref(), corner.moved(0.0, 2.0), 16.0);
-        } else if node.differed.is_some()
+        } else if node.differed == Some(false)
+            || (node.differed.is_some() && node.differs())
             || (is_leaf && node.differs() && self.exchange.summary.is_none())
         {
             scene
@@ -256,8 +258,8 @@ impl Picture<'_> {
             return;
         }
         let top = self.position(side, placed).moved(0.0, BOX_HEIGHT / 2.0);
-        let is_dark = placed.node.differed.is_some() && placed.node.differs();
-        scene.path(if is_dark { Paint::Ink } else { Paint::Shade }, triangle(top, BOX_WIDTH, 8.0));
+        let paint = if placed.node.differed == Some(true) { Paint::Amber } else { Paint::Shade };
+        scene.path(paint, triangle(top, BOX_WIDTH, 8.0));
         let label = if scene.size.is_narrow() {
             key_count.to_string()
         } else {
@@ -318,8 +320,12 @@ impl Picture<'_> {
             let mut at = self.value_position(side, leaf).moved(0.0, 26.0);
             at.x = at.x.clamp(middle - leeway, middle + leeway);
             // The clocks of siblings do not fit on one line.
-            if key.versions[side].len() == 1 {
-                scene.try_text_over_lines(Text::note(at, label));
+            let mut lines =
+                [0.0, LINE_HEIGHT].map(|y| Text::note(at.moved(0.0, y), &label)).into_iter();
+            if key.versions[side].len() == 1
+                && let Some(text) = lines.find(|text| scene.is_free(text.area()))
+            {
+                scene.try_text_over_lines(text);
             }
             scene.describe(&format!(
                 "{}: {} {stamp}.",
@@ -342,18 +348,6 @@ impl Picture<'_> {
             let name = &leaf.node.key.as_ref()?.name;
             Some((leaf, self.exchange.differing_keys.iter().find(|key| key.key == *name)?))
         })
-    }
-
-    /// Draws an arrow for each key that the exchange has repaired.
-    fn draw_repairs(&self, scene: &mut Scene) {
-        for (leaf, key) in self.differing_leaves() {
-            for (receiver, ..) in key.deliveries.iter().filter(|(.., changed)| *changed) {
-                let path @ Curve([_, bend, to]) =
-                    repair_path(self.places(leaf).values, 1 - self.side_of(*receiver));
-                scene.path(Paint::Line, path.path());
-                scene.arrow_head(Paint::Strong, bend, to);
-            }
-        }
     }
 
     /// Lists the costs that get a bar: the bytes that were sent, beside those of other trees or of all keys. While sending
@@ -426,6 +420,8 @@ impl Picture<'_> {
             let level = node.level();
             scene.describe(&if node.differs() {
                 text!("Level {level}: {one} and {other} differ.")
+            } else if node.differed == Some(true) {
+                text!("Level {level}: the hashes differed, and now both are {one}.")
             } else {
                 text!("Level {level}: both have {one}.")
             });
@@ -443,8 +439,7 @@ impl Picture<'_> {
 
 fn draw_hash_box(scene: &mut Scene, paint: Paint, area: Rect, hash: u64, digits: usize) {
     scene.rect(paint, area, 7.0);
-    let text = Text::new(TextStyle::Monospace, area.centre, short_hash(hash, digits));
-    scene.text(text.inverse_if(paint == Paint::Ink));
+    scene.text(Text::new(TextStyle::Monospace, area.centre, short_hash(hash, digits)));
 }
 
 /// Returns the way of a leaf's key from its place in one tree to the other, below the keys of the other leaves.

@@ -9,12 +9,12 @@ use ringside_language::{count, text};
 use ringside_sorted::sort_by_key;
 
 use super::nodes::fit_name;
-use super::ranges::Tints;
+use super::tints::Tints;
 use crate::drawing::Point;
 use crate::drawing::scene::{Align, BarButton, Paint, Rect, Scene, Text, TextStyle};
 use crate::format;
 use crate::model::ViewModel;
-use crate::views::ring::ranges::{Bar, BarsKind, RangesFrame};
+use crate::views::ring::ranges::{Bar, BarsKind, RangesFrame, describe_copies};
 
 const LINE_HEIGHT: f64 = 22.0;
 const LEAST_ROW_HEIGHT: f64 = 26.0;
@@ -52,20 +52,13 @@ pub(super) fn disc_paint(
     node: NodeId,
 ) -> Paint {
     let state = &frame.nodes[node.index()];
-    if is_leaving(ranges, node) {
+    if ranges.handover.as_ref().is_some_and(|handover| handover.left.contains(&node)) {
         Paint::Fallback
     } else if !state.up || state.paused {
         Paint::Down
     } else {
         Paint::Owner(tints.of(node))
     }
-}
-
-fn is_leaving(frame: &RangesFrame, node: NodeId) -> bool {
-    frame
-        .handover
-        .as_ref()
-        .is_some_and(|handover| !handover.change.joins && handover.change.node == node)
 }
 
 pub(super) fn draw(
@@ -78,12 +71,15 @@ pub(super) fn draw(
 ) {
     let kind = &frame.bars.kind;
     let limit = if let BarsKind::Work { limit, .. } = kind { *limit } else { None };
-    let free_height = room.height - 2.0 * LINE_HEIGHT;
+    let footer = footer(frame, &model.snapshot.frame, room);
+    let footer_height = footer.len().max(1) as f64 * LINE_HEIGHT;
+    let free_height = room.height - LINE_HEIGHT - footer_height;
     let bars =
         shown_bars(frame, notable, ((free_height / LEAST_ROW_HEIGHT) as usize).min(MAX_ROWS));
     let row_height = (free_height / bars.len() as f64).min(MAX_ROW_HEIGHT);
-    let top = room.centre.y - row_height * bars.len() as f64 / 2.0;
-    let bottom = 2.0 * room.centre.y - top;
+    let rows_height = row_height * bars.len() as f64;
+    let top = room.centre.y - (rows_height + footer_height - LINE_HEIGHT) / 2.0;
+    let bottom = top + rows_height;
     let left = room.corner().x;
     let radius = (row_height / 2.0 - 1.0).min(17.0);
     let labels: Vec<[Text; 2]> = bars.iter().map(|bar| labels(bar, frame, model, limit)).collect();
@@ -112,8 +108,9 @@ pub(super) fn draw(
     let title = title(kind, bars.len(), frame.bars.rows.len());
     scene.describe(&format!("{title}."));
     scene.text(line(top - LINE_HEIGHT / 2.0, TextStyle::StrongNote, &title));
-    if let Some(footer) = footer(kind, &model.snapshot.frame) {
-        scene.text(line(bottom + LINE_HEIGHT / 2.0, TextStyle::Note, &footer));
+    for (words, row) in footer.iter().zip(0..) {
+        scene.describe(words);
+        scene.text(line(bottom + (f64::from(row) + 0.5) * LINE_HEIGHT, TextStyle::Note, words));
     }
     scene.keep_bright();
     for (index, (bar, [figure, note])) in bars.into_iter().zip(labels).enumerate() {
@@ -176,9 +173,12 @@ fn shown_bars<'frame>(
 /// Returns a bar's figure and its note, which may be empty.
 fn labels(bar: &Bar, frame: &RangesFrame, model: &ViewModel, limit: Option<f64>) -> [Text; 2] {
     let weight = model.scenario.cluster.tokens.weight_of(bar.node);
-    let state = format::node_state(&model.snapshot.frame.nodes[bar.node.index()])
-        .filter(|_| frame.handover.is_none());
-    let note = bar.note.clone().or(state.map(str::to_owned));
+    let node = &model.snapshot.frame.nodes[bar.node.index()];
+    let state = format::node_state(node).filter(|_| frame.handover.is_none());
+    let note = match state {
+        Some(state) if bar.note.is_none() || !node.up || node.paused => Some(state.to_owned()),
+        _ => bar.note.clone(),
+    };
     let notes: Vec<String> =
         (weight > 1).then(|| format!("{weight}×")).into_iter().chain(note).collect();
     let is_overloaded = limit.is_some_and(|limit| bar.length > limit);
@@ -220,6 +220,12 @@ fn draw_bar(
         }
         BarsKind::Shares | BarsKind::Work { .. } => {}
     }
+    if matches!(kind, BarsKind::Work { .. }) && bar.former.is_some() {
+        let mark = scale.part(y, [former, former]).centre;
+        let reach = scale.height / 2.0 + 3.0;
+        scene.line(Paint::Strong, mark.moved(0.0, -reach), mark.moved(0.0, reach));
+        return former.max(bar.length);
+    }
     bar.length
 }
 
@@ -232,8 +238,22 @@ fn title(kind: &BarsKind, shown: usize, nodes: usize) -> String {
     if shown < nodes { text!("{title}, {shown} of {nodes} nodes") } else { title.to_owned() }
 }
 
+/// Returns the lines below the bars, as far as they have room.
+fn footer(ranges: &RangesFrame, frame: &Frame, room: Rect) -> Vec<String> {
+    let mut lines = Vec::from_iter(describe_work(&ranges.bars.kind, frame));
+    if let Some(handover) = &ranges.handover {
+        lines.extend(handover.copies.iter().flat_map(describe_copies));
+        let modulo = handover.modulo_share.map(format::whole_percent);
+        lines.extend(modulo.map(|share| text!("With hash mod n, {share} change owner.")));
+        lines.retain(|line| TextStyle::Note.width(line) <= room.width);
+    }
+    // The caption has the lines about the copies too, so these give way.
+    let max_count = 1 + ((room.height - LEAST_HEIGHT) / LINE_HEIGHT) as usize;
+    lines.split_off(lines.len().saturating_sub(max_count))
+}
+
 /// Says why the bars add up to more than the traffic, or what a node can handle.
-fn footer(kind: &BarsKind, frame: &Frame) -> Option<String> {
+fn describe_work(kind: &BarsKind, frame: &Frame) -> Option<String> {
     let BarsKind::Work { limit, .. } = kind else { return None };
     let [n, r] = [frame.quorum.n(), frame.quorum.r()];
     Some(match limit {

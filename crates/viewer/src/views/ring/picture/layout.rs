@@ -89,6 +89,8 @@ pub(crate) struct LayoutInput<'view> {
     pub(crate) named_nodes: &'view [NodeId],
     /// The turn of the selected key, which no node may cover or pass.
     pub(crate) key_turn: Option<f64>,
+    /// Whether the nodes are evenly spaced, because their tokens do not matter in the picture.
+    pub(crate) ignores_tokens: bool,
     /// Whether virtual nodes get a band.
     pub(crate) shows_tokens: bool,
     /// Whether the ring is the wide band of "All keys", which has larger nodes and tints two sides.
@@ -119,6 +121,7 @@ impl<'view> LayoutInput<'view> {
             large_nodes,
             named_nodes: &[],
             key_turn: None,
+            ignores_tokens: false,
             shows_tokens: false,
             has_wide_band: false,
             has_large_names: false,
@@ -272,7 +275,7 @@ impl RingLayout {
     /// Puts each node as near to its token as its neighbours and the key allow, or else spaces the nodes evenly.
     fn place_nodes(&mut self, input: &LayoutInput<'_>, large_radius: f64) {
         let members = &input.ring.topology.members;
-        let turns = ideal_turns(members, input.top);
+        let turns = ideal_turns(members, input);
         let (Some(first), Some(last)) = (turns.first(), turns.last()) else { return };
         let key_turn = input.key_turn.filter(|_| !self.has_band);
         let start = key_turn.unwrap_or(f64::midpoint(*first, last - 1.0));
@@ -360,7 +363,7 @@ fn large_radius(input: &LayoutInput<'_>, reach: f64, has_band: bool) -> f64 {
 }
 
 /// Returns the turn of each member: that of its token, or else an even spacing with a gap between groups.
-fn ideal_turns(members: &[Member], top: f64) -> Vec<f64> {
+fn ideal_turns(members: &[Member], input: &LayoutInput<'_>) -> Vec<f64> {
     let gap = (members.len() as f64 / 14.0).max(0.5);
     let mut steps = Vec::new();
     let mut total = 0.0;
@@ -368,7 +371,9 @@ fn ideal_turns(members: &[Member], top: f64) -> Vec<f64> {
         steps.push(total);
         total += if member.group == next.group { 1.0 } else { 1.0 + gap };
     }
-    let turn =
-        |(member, step): (&Member, f64)| member.turn.unwrap_or(top + FIRST_TURN + step / total);
+    let first = members.first().and_then(|member| member.turn).unwrap_or(input.top + FIRST_TURN);
+    let turn = |(member, step): (&Member, f64)| {
+        member.turn.filter(|_| !input.ignores_tokens).unwrap_or(first + step / total)
+    };
     members.iter().zip(steps).map(turn).collect()
 }

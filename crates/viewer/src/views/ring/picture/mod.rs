@@ -28,6 +28,7 @@ mod rooms;
 mod routes;
 mod space;
 pub(crate) mod takeover;
+mod tints;
 mod track;
 mod trail;
 mod votes;
@@ -52,10 +53,11 @@ pub use messages::{MessageLook, PlacedMessage};
 pub use people::{PERSON_OUTLINE, PlacedPerson};
 
 use crate::drawing::Point;
-use crate::drawing::scene::{GroupRole, Rect, Scene, Size, Text};
+use crate::drawing::scene::{Align, GroupRole, Rect, Scene, Size, Text, TextStyle};
 use crate::drawing::values::ValueMarks;
 use crate::model::{Snapshot, ViewModel};
 use crate::state::motion::Motions;
+use line::{block_size, draw_block, wrapped};
 use rooms::{RULE_HEIGHT, Rooms};
 use votes::{Ballot, VOTES_HEIGHT};
 
@@ -92,7 +94,7 @@ pub(crate) fn draw(model: &ViewModel, size: Size) -> Scene {
     if has_people {
         picture.draw_people();
     }
-    let arrows = if has_labels { picture.draw_trail() } else { Vec::new() };
+    let arrows = if has_labels { picture.draw_arrows(&ring.trail) } else { Vec::new() };
     picture.draw_nodes(
         &[&selection.nodes[..], &selection.outlined[..], selection.inspected.as_slice()].concat(),
     );
@@ -231,7 +233,7 @@ impl<'view> RingPicture<'view> {
             if has_quorums { picture.draw_quorums(&Motions::default(), &[]) } else { Vec::new() };
         picture.draw_faults();
         picture.draw_people();
-        let arrows = picture.draw_trail();
+        let arrows = picture.draw_arrows(&ring.trail);
         picture.draw_nodes(&[]);
         picture.take_outlines(&quorums);
         picture.take_arrows(&arrows);
@@ -326,8 +328,22 @@ impl<'view> RingPicture<'view> {
         self.scene.text(text);
     }
 
+    /// Writes a note of at most this width near the middle of the ring, if there is room.
+    pub(crate) fn label_centre(&mut self, note: &str, width: f64) {
+        let lines = wrapped(TextStyle::Note, note, width, false);
+        let size = block_size(&lines);
+        let ring = self.layout.ring;
+        let ideal = Rect::new(ring.centre, size.width, size.height);
+        if let Some(area) =
+            self.layout.space.nearest(ideal, 0.6 * ring.radius, &|area| ring.contains(area))
+        {
+            self.layout.space.take(area);
+            draw_block(self.scene, self.marks, &lines, area, Align::Middle);
+        }
+    }
+
     /// Adds a text at the nearest free place within `reach` of its own place. Returns whether there was room.
-    fn label_near(&mut self, text: Text, reach: f64) -> bool {
+    pub(crate) fn label_near(&mut self, text: Text, reach: f64) -> bool {
         let Some(area) = self.layout.space.nearest(text.area().grown(2.0), reach, &|_| true) else {
             return false;
         };

@@ -77,7 +77,6 @@ impl RingPicture<'_> {
         // Among the holders of a key, the other nodes stay in the background.
         let is_bystander = paint == Paint::Plain && !self.holders.is_empty();
         let allowed = match (self.layout.has_large_names, node.is_large) {
-            (true, _) if is_bystander => &styles[1..],
             (true, _) => &styles[..],
             (false, true) => &styles[1..],
             (false, false) => &styles[2..],
@@ -170,7 +169,7 @@ impl RingPicture<'_> {
     }
 
     /// Adds a text beside a node, if there is room. Returns whether there was.
-    pub(super) fn label_node(&mut self, node: &PlacedNode, text: Text) -> bool {
+    pub(crate) fn label_node(&mut self, node: &PlacedNode, text: Text) -> bool {
         let Some(area) = self.take_area_beside(node, text.area().grown(1.0)) else { return false };
         let start = self.scene.next_shape();
         self.scene.text(Text { at: area.centre, ..text });

@@ -366,6 +366,7 @@ impl RingPicture<'_> {
         self.scene.describe(&format!("({words})."));
         let style = if wait.is_notable { TextStyle::StrongNote } else { TextStyle::Note };
         let forms = [words, time].map(|words| Line::new(style, &words));
+        let placing = Placing { is_bad: false, ..placing };
         self.draw_first_fitting(person, &forms, placing.below(person));
         if let Some((time, quorum)) = &wait.previous {
             let time = format::wait(*time);
@@ -373,11 +374,7 @@ impl RingPicture<'_> {
             self.scene.describe(&format!("({words})."));
             let forms = [words, format!("{quorum}: {time}")]
                 .map(|words| Line::new(TextStyle::Note, &words));
-            self.draw_first_fitting(
-                person,
-                &forms,
-                Placing { is_bad: false, ..placing.below(person) },
-            );
+            self.draw_first_fitting(person, &forms, placing.below(person));
         }
     }
 

@@ -250,17 +250,8 @@ impl RingPicture<'_> {
 
     /// Says in the middle of the ring that the areas are the worst case, if there is room.
     pub(super) fn label_worst_case(&mut self) {
-        let lines = wrapped(TextStyle::Note, text!("the smallest possible overlap"), 130.0, false);
-        let size = block_size(&lines);
-        let ring = self.layout.ring;
-        let ideal = Rect::new(ring.centre, size.width, size.height);
-        if let Some(area) =
-            self.layout.space.nearest(ideal, 0.6 * ring.radius, &|area| ring.contains(area))
-        {
-            self.layout.space.take(area);
-            self.begin_role("worst case", GroupRole::Quorum);
-            draw_block(self.scene, self.marks, &lines, area, Align::Middle);
-        }
+        self.begin_role("worst case", GroupRole::Quorum);
+        self.label_centre(text!("the smallest possible overlap"), 130.0);
     }
 
     /// States the rule beside the ring within a width, or else in a `row`.

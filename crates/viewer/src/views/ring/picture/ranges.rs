@@ -1,13 +1,14 @@
 //! The picture "Ranges": each range in the tint of its owner, what a join or a leave moves, and a bar for each node.
 
-use ringside_lab::NodeId;
 use ringside_lab::scenario::Tokens;
 use ringside_lab::story::RingDetail;
 use ringside_lab::views::ring::ranges::Handover;
 use ringside_language::{count, text};
 
+use super::geometry::{Span, spread};
 use super::layout::BAND_REACH;
 use super::nodes::fit_name;
+use super::tints::{HUES, Tints};
 use super::{Circle, LayoutInput, RingPicture, bars, shown_holders};
 use crate::drawing::Point;
 use crate::drawing::scene::{GroupRole, Paint, Rect, Scene, Size, Text, TextStyle};
@@ -23,31 +24,10 @@ const MAX_SEPARATED_RANGES: usize = 100;
 const MAX_MOVE_LABELS: usize = 3;
 /// The maximum number of tokens that are labelled with their numbers.
 const MAX_NUMBERS: usize = 40;
-/// The tints of the nodes. Neighbours differ for people who confuse red and green.
-const HUES: [Hue; 8] =
-    [Hue::Blue, Hue::Orange, Hue::Green, Hue::Violet, Hue::Red, Hue::Teal, Hue::Yellow, Hue::Pink];
+/// With more tokens for each node than this, the tokens have no discs.
+const MAX_TOKENS_WITH_DISCS: usize = 8;
 /// The least width of the bars beside the ring.
 const BARS_WIDTH: f64 = 310.0;
-
-/// The nodes that have a tint.
-pub(super) struct Tints(Vec<(NodeId, Hue)>);
-
-impl Tints {
-    /// Gives each node a tint if there are enough, and otherwise only those that are `notable`.
-    fn new(frame: &RangesFrame, notable: &[NodeId]) -> Self {
-        let nodes: Vec<NodeId> = frame.bars.rows.iter().map(|bar| bar.node).collect();
-        // A node keeps its tint when another one leaves.
-        if nodes.iter().all(|node| node.index() < HUES.len()) {
-            return Self((0..).map(NodeId).zip(HUES).collect());
-        }
-        let tinted = if nodes.len() <= HUES.len() { &nodes } else { notable };
-        Self(tinted.iter().copied().zip(HUES).collect())
-    }
-
-    pub(super) fn of(&self, node: NodeId) -> Option<Hue> {
-        self.0.iter().find(|(other, _)| *other == node).map(|(_, hue)| *hue)
-    }
-}
 
 pub(crate) fn draw(frame: &RangesFrame, model: &ViewModel, size: Size) -> Scene {
     let mut scene = Scene::new(size);
@@ -56,11 +36,12 @@ pub(crate) fn draw(frame: &RangesFrame, model: &ViewModel, size: Size) -> Scene 
     let has_bars = frame.has_shares() && !selection.hides(RingDetail::Shares);
     let (ring_room, bars_room) = rooms(size, has_bars);
     let handover = frame.handover.as_deref();
-    let mut notable = Vec::from_iter(handover.map(|handover| handover.change.node));
+    let mut notable =
+        handover.map_or_default(|handover| [&handover.joined[..], &handover.left].concat());
     notable.extend(selection.inspected.iter().chain(&*selection.outlined).chain(&*selection.nodes));
     let highlighted = &selection.emphasis.highlighted;
     notable.extend(snapshot.members.iter().filter(|node| highlighted.contains(&node.to_string())));
-    let tints = Tints::new(frame, &notable);
+    let tints = Tints::new(frame, &notable, model.scenario.cluster.nodes);
     let key = snapshot.frame.key.as_ref().filter(|_| frame.shows_key);
     let holders = if key.is_some() && handover.is_none() { shown_holders(model) } else { &[] };
     let mut large_nodes = notable.clone();
@@ -91,8 +72,12 @@ pub(crate) fn draw(frame: &RangesFrame, model: &ViewModel, size: Size) -> Scene 
     if let BarsKind::Work { hot_key: Some(hot_key), .. } = &frame.bars.kind {
         picture.draw_hot_key(hot_key);
     }
+    let has_named_tokens = picture.layout.has_band && picture.draw_token_discs(frame, &tints);
     picture.begin_layer("ranges");
     picture.label_band(frame);
+    if picture.layout.has_band && !has_named_tokens {
+        picture.name_owners(frame);
+    }
     picture.begin_layer("middle");
     picture.label_middle(&middle_lines(frame, model, has_bars));
     picture.scene.keep_bright();
@@ -129,12 +114,10 @@ fn middle_lines(frame: &RangesFrame, model: &ViewModel, has_bars: bool) -> Vec<S
     let cluster = &model.scenario.cluster;
     let tokens = |number: u16| count!(number, "# token", "# tokens");
     let each = text!("for each node").to_owned();
-    match (&frame.bars.kind, &frame.handover, TokenChoice::of(&model.scenario)) {
-        (BarsKind::Handover { moved }, Some(handover), _) if has_bars => vec![
-            moved.clone(),
-            text!("changes its owner").to_owned(),
-            text!("with hash mod n: {share}", share = format::whole_percent(handover.modulo_share)),
-        ],
+    match (&frame.bars.kind, TokenChoice::of(&model.scenario)) {
+        (BarsKind::Handover { moved }, _) if has_bars => {
+            vec![moved.clone(), text!("changes its owner").to_owned()]
+        }
         (BarsKind::Work { hot_key: Some(key), .. }, ..) => vec![
             format::whole_percent(key.share),
             text!("of the load is “{key}”", key = key.name),
@@ -216,8 +199,11 @@ impl RingPicture<'_> {
 
     /// Draws the nodes in their tints. A node that leaves is only an outline, also once it has gone.
     fn draw_owners(&mut self, frame: &RangesFrame, model: &ViewModel, tints: &Tints) {
-        let leave = frame.handover.as_deref().filter(|handover| !handover.change.joins);
         let selection = &model.selection;
+        if !self.layout.has_band {
+            self.begin_layer("moved tokens");
+            self.draw_moved_tokens();
+        }
         self.draw_ticks(&|node| !node.up || node.paused);
         for node in self.layout.nodes.clone().iter().filter(|node| node.has_disc()) {
             let paint = bars::disc_paint(frame, self.frame, tints, node.node);
@@ -233,9 +219,9 @@ impl RingPicture<'_> {
         }
         self.draw_side_numbers();
         self.begin_layer("former node");
-        if let Some(leave) = leave
-            .filter(|leave| !self.layout.has_band && self.layout.node(leave.change.node).is_none())
-            && let [transfer] = leave.transfers[..]
+        if let Some(handover) = frame.handover.as_deref().filter(|_| !self.layout.has_band)
+            && let [transfer] = handover.transfers[..]
+            && self.layout.node(transfer.from).is_none()
         {
             let disc = Circle::new(self.layout.ring.at(transfer.end), 21.0);
             if self.layout.space.covers_nothing(disc.bounds()) {
@@ -248,9 +234,44 @@ impl RingPicture<'_> {
                 self.layout.space.take_disc(disc);
             }
         }
-        if !self.layout.has_band {
-            self.draw_moved_tokens();
+    }
+
+    /// Draws each token as a small disc of its node, inside the band, if the tokens are few and the nodes leave room. Returns
+    /// whether the discs have the nodes' names.
+    fn draw_token_discs(&mut self, frame: &RangesFrame, tints: &Tints) -> bool {
+        let ring = self.layout.ring;
+        let circle = ring.grown(-BAND_REACH - 20.0);
+        let count = frame.ranges.len();
+        let radius = (0.5 / circle.turns(count as f64) - 0.5).min(11.0);
+        let is_few = count <= MAX_TOKENS_WITH_DISCS * frame.bars.rows.len() && radius >= 4.0;
+        if !is_few || !self.layout.nodes.is_empty() {
+            return false;
         }
+        // The first range ends after the top of the ring.
+        let span = |range: &Range| Span {
+            middle: range.end.fract(),
+            length: circle.turns(2.0 * radius + 1.0),
+        };
+        let spans: Vec<Span> = frame.ranges.iter().map(span).collect();
+        let has_names = radius >= 8.5;
+        self.begin_layer("tokens");
+        for (range, turn) in frame.ranges.iter().zip(spread(&spans, 0.0, 1.0)) {
+            let start = self.scene.next_shape();
+            let centre = circle.at(turn);
+            self.scene.line(
+                Paint::Line,
+                ring.grown(-BAND_REACH).at(range.end),
+                circle.grown(radius).at(turn),
+            );
+            self.scene.circle(Paint::Owner(tints.of(range.owner)), centre, radius);
+            if has_names {
+                let name = fit_name(&range.owner.to_string(), TextStyle::StrongNote, 2.0 * radius);
+                self.scene.text(Text::note(centre, name).strong());
+            }
+            self.scene.name_since(start, range.owner.to_string());
+            self.layout.space.take_disc(Circle::new(centre, radius));
+        }
+        has_names
     }
 
     fn draw_hot_key(&mut self, key: &HotKey) {
@@ -268,7 +289,7 @@ impl RingPicture<'_> {
         self.draw_selected_key(&key.name, key.turn, None);
     }
 
-    /// Marks zero, and names the two owners of what moves, the numbers of the tokens, and the owner of each range.
+    /// Marks zero, and names the two owners of what moves and the numbers of the tokens.
     fn label_band(&mut self, frame: &RangesFrame) {
         let ring = self.layout.ring;
         let transfers = frame.handover.as_deref().map_or(&[][..], |handover| &handover.transfers);
@@ -286,9 +307,11 @@ impl RingPicture<'_> {
         if frame.shows_key {
             self.label_tokens(frame);
         }
-        if !self.layout.has_band {
-            return;
-        }
+    }
+
+    /// Writes on the band who owns each range that is long enough.
+    fn name_owners(&mut self, frame: &RangesFrame) {
+        let ring = self.layout.ring;
         let moved = moved_ranges(frame.handover.as_deref());
         for range in
             moved.iter().chain(&frame.ranges).filter(|range| range.length() >= ring.turns(12.0))

@@ -23,15 +23,14 @@ const LABEL_PLACES: [f64; 7] = [0.5, 0.42, 0.58, 0.34, 0.66, 0.26, 0.74];
 const VISIBLE_LENGTH: f64 = 34.0;
 
 /// An arrow with the part of its route that it has travelled.
-pub(super) struct DrawnArrow<'view> {
+pub(crate) struct DrawnArrow<'view> {
     arrow: &'view Arrow,
     curve: Curve,
 }
 
 impl<'view> RingPicture<'view> {
     /// Draws the arrows without their labels, the dark ones last.
-    pub(super) fn draw_trail(&mut self) -> Vec<DrawnArrow<'view>> {
-        let trail = &self.ring.trail;
+    pub(crate) fn draw_arrows(&mut self, trail: &'view [Arrow]) -> Vec<DrawnArrow<'view>> {
         let counted = trail.iter().filter(|arrow| arrow.fate == Fate::Counted);
         let arrows = counted.chain(trail.iter().filter(|arrow| arrow.fate != Fate::Counted));
         let routed = arrows.filter_map(|arrow| {
@@ -86,7 +85,7 @@ impl<'view> RingPicture<'view> {
     }
 
     /// Keeps later labels off the arrows, and off the way of a request that has just begun.
-    pub(super) fn take_arrows(&mut self, drawn: &[DrawnArrow<'_>]) {
+    pub(crate) fn take_arrows(&mut self, drawn: &[DrawnArrow<'_>]) {
         for DrawnArrow { arrow, curve } in drawn {
             self.layout.space.take_curve(*curve);
             if matches!(arrow.fate, Fate::Lost(_)) {
@@ -107,7 +106,7 @@ impl<'view> RingPicture<'view> {
     }
 
     /// Writes on each arrow what it has carried, as far as there is room.
-    pub(super) fn label_arrows(&mut self, drawn: &[DrawnArrow<'_>]) {
+    pub(crate) fn label_arrows(&mut self, drawn: &[DrawnArrow<'_>]) {
         let mut words_left = self.words_left().saturating_sub(RESERVED_WORDS);
         for (index, &DrawnArrow { arrow, curve }) in drawn.iter().enumerate() {
             let repeats = drawn[..index].iter().filter(|other| other.arrow.words == arrow.words);

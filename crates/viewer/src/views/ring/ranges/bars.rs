@@ -2,6 +2,7 @@
 
 use std::cmp::Reverse;
 
+use ringside_lab::faults::Impact;
 use ringside_lab::scenario::Tokens;
 use ringside_lab::views::ring::RingToken;
 use ringside_lab::views::ring::ranges::{Handover, shares_with_one_token};
@@ -13,6 +14,7 @@ use ringside_sorted::{SortedMap, sort_by_key};
 use super::Range;
 use crate::format;
 use crate::state::tokens::TokenChoice;
+use crate::views::staleness::seconds_before_last_change;
 
 /// With more nodes than this, shares have a decimal.
 const MAX_NODES_FOR_WHOLE_PERCENT: usize = 20;
@@ -45,11 +47,11 @@ pub struct Bar {
     pub length: f64,
     /// That length in words.
     pub figure: String,
-    /// The share before the join or the leave, or else with one random token each.
+    /// The share before the join or the leave, or else with one random token each; or the rate before a crash.
     pub former: Option<f64>,
     /// The part of the length that is due to the hot key.
     pub hot_part: f64,
-    /// The former share, or the queue.
+    /// The former figure, or the queue.
     pub note: Option<String>,
 }
 
@@ -84,10 +86,9 @@ impl Bars {
 
     /// `ranges` are those after the change.
     pub(super) fn of_handover(ranges: &[Range], handover: &Handover) -> Self {
-        let subject = handover.change.node;
         let mut shares = shares_of(ranges);
-        if !handover.change.joins {
-            shares.insert(shares.partition_point(|(node, _)| *node < subject), (subject, 0.0));
+        for gone in &handover.left {
+            shares.insert(shares.partition_point(|(node, _)| node < gone), (*gone, 0.0));
         }
         let total = units_in_ring(shares.len());
         let units = apportion(&shares, total, total);
@@ -116,7 +117,7 @@ impl Bars {
                     .iter()
                     .all(|transfer| [transfer.from, transfer.to].contains(node))
             };
-            if *node == subject && takes_part_in_all() {
+            if Some(*node) == handover.only_node() && takes_part_in_all() {
                 moved = units[index].abs_diff(former_units);
             }
         }
@@ -131,29 +132,41 @@ impl Bars {
             .and_then(|time| Some(1e3 / time.mean_ms()?))
             .filter(|limit| limit.is_finite());
         let hot_key = HotKey::of(lab, load);
-        let row = |node: NodeId| {
+        let rate_of = |load: &ClusterLoad, node: NodeId| {
             let work = load.nodes[node.index()];
-            let rate = if limit.is_some() { work.arrived } else { work.served };
+            if limit.is_some() { work.arrived } else { work.served }
+        };
+        let has_crash = !lab.faults().nodes_with(Impact::Stops).is_empty();
+        let earlier = seconds_before_last_change(lab)
+            .filter(|_| has_crash)
+            .map(|seconds| ClusterLoad::of(lab, seconds));
+        let figure = |rate: f64| format::thousands(rate.round() as u64);
+        let row = |node: NodeId| {
+            let rate = rate_of(load, node);
+            let former = earlier.as_ref().map(|earlier| rate_of(earlier, node).all);
             let waiting = lab.cluster().node(node).map_or(0, |view| view.waiting);
             let is_overloaded = limit.is_some_and(|limit| rate.all > limit);
             let is_hot = hot_key.as_ref().is_some_and(|key| key.replicas.contains(&node));
             Bar {
                 node,
                 length: rate.all,
-                figure: format::thousands(rate.all.round() as u64),
-                former: None,
+                figure: figure(rate.all),
+                former,
                 hot_part: if is_hot { rate.of_hot_key } else { 0.0 },
-                note: is_overloaded.then(|| count!(waiting, "# waits", "# wait")),
+                note: is_overloaded
+                    .then(|| count!(waiting, "# waits", "# wait"))
+                    .or_else(|| Some(text!("was {load}", load = figure(former?)))),
             }
         };
         let rows = lab.members().into_iter().map(row).collect();
         Self { kind: BarsKind::Work { limit, hot_key }, rows }
     }
 
-    /// Returns the shortest and the longest bar.
-    pub(super) fn extremes(&self) -> Option<[&Bar; 2]> {
+    /// Returns the shortest and the longest bar of the nodes that are not `left_out`.
+    pub(super) fn extremes(&self, left_out: &[NodeId]) -> Option<[&Bar; 2]> {
         let by_length = |one: &&Bar, other: &&Bar| one.length.total_cmp(&other.length);
-        Some([self.rows.iter().min_by(by_length)?, self.rows.iter().max_by(by_length)?])
+        let rows = self.rows.iter().filter(|bar| !left_out.contains(&bar.node));
+        Some([rows.clone().min_by(by_length)?, rows.max_by(by_length)?])
     }
 }
 

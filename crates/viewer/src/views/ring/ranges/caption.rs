@@ -1,8 +1,9 @@
 //! The caption of "Ranges", and its offers. It quotes the figures of the bars.
 
+use ringside_lab::faults::Impact;
 use ringside_lab::format::list;
 use ringside_lab::views::ring::Caption;
-use ringside_lab::views::ring::ranges::Handover;
+use ringside_lab::views::ring::ranges::{Copies, Handover};
 use ringside_lab::views::staleness::{ClusterLoad, is_rate_raised_without_limit};
 use ringside_lab::{Lab, NodeId};
 use ringside_language::{count, text};
@@ -43,7 +44,7 @@ fn share_finding(lab: &Lab, frame: &RangesFrame) -> Option<(Caption, Vec<Offer>)
     let scenario = lab.scenario();
     let is_one_ring = lab.cluster().placement().is_none() && frame.bars.rows.len() > 1;
     let choice = TokenChoice::of(scenario).filter(|_| is_one_ring && scenario.example.is_none())?;
-    let [smallest, largest] = frame.bars.extremes()?;
+    let [smallest, largest] = frame.bars.extremes(&[])?;
     let share = &largest.figure;
     let describe_if_larger = |bar: &Bar| {
         let weight = scenario.cluster.tokens.weight_of(bar.node);
@@ -60,6 +61,10 @@ fn share_finding(lab: &Lab, frame: &RangesFrame) -> Option<(Caption, Vec<Offer>)
                 shares = format::first_few(&larger_machines, MAX_NAMED)
             ),
             text!("A larger machine takes more tokens, and so tends to own more.").to_owned(),
+        ),
+        TokenChoice::Even if !frame.is_even() => (
+            text!("The shares now run from {least} to {share}.", least = smallest.figure),
+            text!("The tokens were evenly spaced, until nodes joined or left.").to_owned(),
         ),
         TokenChoice::Even => (
             text!("With evenly spaced tokens, the largest share is {share}."),
@@ -120,9 +125,11 @@ fn owner_caption(frame: &RangesFrame, snapshot: &Snapshot) -> Caption {
 
 /// `moved` is the share that changes its owner, if the ring has shares.
 fn handover_caption(handover: &Handover, moved: Option<&String>) -> Caption {
-    let node = handover.change.node;
-    let own =
-        handover.transfers.iter().filter(|transfer| [transfer.from, transfer.to].contains(&node));
+    let node = handover.only_node();
+    let own = handover
+        .transfers
+        .iter()
+        .filter(|transfer| node.is_none_or(|node| [transfer.from, transfer.to].contains(&node)));
     let range_count = own.clone().count() as u64;
     let Some(share) = moved.filter(|_| range_count > 0) else {
         return Caption::new(
@@ -130,26 +137,78 @@ fn handover_caption(handover: &Handover, moved: Option<&String>) -> Caption {
             "",
         );
     };
-    let mut others: Vec<NodeId> =
-        own.map(|transfer| if transfer.to == node { transfer.from } else { transfer.to }).collect();
+    let headline = match node {
+        Some(node) => describe_one_change(
+            handover,
+            node,
+            own.flat_map(|transfer| [transfer.from, transfer.to]).collect(),
+        ),
+        None => describe_several_changes(handover),
+    };
+    let owners = text!("{share} of the ring changes its owner.");
+    let rest = match (&handover.copies, handover.modulo_share) {
+        (Some(copies), _) => describe_copies(copies),
+        (None, Some(modulo)) => vec![text!(
+            "With the hash modulo the number of nodes, {modulo} would.",
+            modulo = format::whole_percent(modulo)
+        )],
+        (None, None) => Vec::new(),
+    };
+    Caption::new(headline, [vec![owners], rest].concat().join(" "))
+}
+
+/// Says with which `others` a node that joins or leaves exchanges ranges.
+fn describe_one_change(handover: &Handover, node: NodeId, mut others: Vec<NodeId>) -> String {
+    others.retain(|other| *other != node);
     sort_few(&mut others);
     others.dedup();
     let mut owners = handover.tokens_after.iter().map(|token| token.node);
     let is_everybody = owners.all(|owner| owner == node || others.binary_search(&owner).is_ok());
     let nodes = format::first_few(&others, MAX_NAMED);
-    let headline = match (handover.change.joins, others.len(), is_everybody) {
-        (true, 1, _) => text!("{node} joins, and relieves only {nodes}."),
-        (true, _, true) => text!("{node} joins, and relieves every other node."),
-        (true, ..) => text!("{node} joins, and relieves {nodes}."),
-        (false, 1, _) => text!("{node} leaves, and {nodes} alone takes over."),
-        (false, _, true) => text!("{node} leaves, and every other node takes over a part."),
-        (false, ..) => text!("{node} leaves, and {nodes} take over."),
+    match (handover.left.is_empty(), others.len(), is_everybody) {
+        (true, 1, _) => text!("{node} joins, and takes ownership only from {nodes}."),
+        (true, _, true) => text!("{node} joins, and takes ownership from every other node."),
+        (true, ..) => text!("{node} joins, and takes ownership from {nodes}."),
+        (false, 1, _) => text!("{node} leaves, and its ownership passes only to {nodes}."),
+        (false, _, true) => text!("{node} leaves, and its ownership passes to every other node."),
+        (false, ..) => text!("{node} leaves, and its ownership passes to {nodes}."),
+    }
+}
+
+fn describe_several_changes(handover: &Handover) -> String {
+    let Handover { joined, left, .. } = handover;
+    let joins =
+        count!(joined.len() as u64, "{nodes} joins", "{nodes} join", nodes = name_nodes(joined));
+    let leaves =
+        count!(left.len() as u64, "{nodes} leaves", "{nodes} leave", nodes = name_nodes(left));
+    match (joined.is_empty(), left.is_empty()) {
+        (_, true) => format!("{joins}."),
+        (true, false) => format!("{leaves}."),
+        (false, false) => text!("{joins}, and {leaves}."),
+    }
+}
+
+/// Says how much is copied, and which nodes give copies up, in a sentence each.
+pub(crate) fn describe_copies(copies: &Copies) -> Vec<String> {
+    let Copies { share, takers, givers } = copies;
+    let copied = if takers.is_empty() {
+        text!("Nothing is copied.").to_owned()
+    } else {
+        text!(
+            "{share} is copied to {nodes}.",
+            share = format::whole_percent(*share),
+            nodes = name_nodes(takers)
+        )
     };
-    let detail = text!(
-        "{share} of the ring changes its owner. With the hash modulo the number of nodes, {modulo} would.",
-        modulo = format::whole_percent(handover.modulo_share)
-    );
-    Caption::new(headline, detail)
+    let given = (!givers.is_empty()).then(|| {
+        count!(
+            givers.len() as u64,
+            "{nodes} gives up copies.",
+            "{nodes} give up copies.",
+            nodes = name_nodes(givers)
+        )
+    });
+    [copied].into_iter().chain(given).collect()
 }
 
 fn work_finding(
@@ -166,40 +225,66 @@ fn work_finding(
     ];
     let overloaded = bars.rows.iter().filter(|bar| limit.is_some_and(|limit| bar.length > limit));
     let overloaded: Vec<NodeId> = overloaded.map(|bar| bar.node).collect();
-    let mut caption = match (bars.extremes().filter(|_| ClusterLoad::is_measured(lab)), hot_key) {
-        (None, _) => Caption::new(text!("Measuring …"), ""),
-        _ if !overloaded.is_empty() => overload_caption(
-            lab,
-            &overloaded,
-            hot_key.filter(|_| overloaded.len() < bars.rows.len()),
-        ),
-        (_, Some(key)) => {
-            let mut replicas = key.replicas.clone();
-            sort_few(&mut replicas);
-            Caption::new(
-                count!(
-                    replicas.len() as u64,
-                    "One hot key loads its only replica: {nodes}.",
-                    "One hot key loads its # replicas: {nodes}.",
-                    nodes = name_nodes(&replicas)
-                ),
-                text!("More nodes or tokens would not spread one key."),
-            )
-        }
-        (Some([least, most]), None) => {
-            let [least, most] = [&least.figure, &most.figure];
-            let headline = if limit.is_some() {
-                text!("A node gets {least} to {most} messages a second, which it can handle.")
-            } else {
-                text!("A node serves {least} to {most} reads and writes a second.")
-            };
-            Caption::new(headline, "")
-        }
-    };
+    let stopped = lab.faults().nodes_with(Impact::Stops);
+    let mut caption =
+        match (bars.extremes(&stopped).filter(|_| ClusterLoad::is_measured(lab)), hot_key) {
+            (None, _) => Caption::new(text!("Measuring …"), ""),
+            _ if !overloaded.is_empty() => overload_caption(
+                lab,
+                &overloaded,
+                hot_key.filter(|_| overloaded.len() < bars.rows.len()),
+            ),
+            (_, Some(key)) => hot_key_caption(key, &stopped),
+            (Some([least, most]), None) => {
+                let [least, most] = [&least.figure, &most.figure];
+                let rate = if least == most {
+                    most.clone()
+                } else {
+                    text!("{least} to {most}" in "rates")
+                };
+                let who =
+                    if stopped.is_empty() { text!("A node") } else { text!("A running node") };
+                let headline = if limit.is_some() {
+                    text!("{who} gets {rate} messages a second, which it can handle.")
+                } else {
+                    text!("{who} serves {rate} reads and writes a second.")
+                };
+                let has_marks = bars.rows.iter().any(|bar| bar.former.is_some());
+                Caption::new(
+                    headline,
+                    if has_marks {
+                        text!("The marks are the loads before the last change.")
+                    } else {
+                        ""
+                    },
+                )
+            }
+        };
     if is_unlimited {
         format::describe_unlimited_nodes().clone_into(&mut caption.detail);
     }
     (caption, offers.into_iter().flatten().collect())
+}
+
+fn hot_key_caption(key: &HotKey, stopped: &[NodeId]) -> Caption {
+    let mut running = key.replicas.clone();
+    running.retain(|node| !stopped.contains(node));
+    sort_few(&mut running);
+    let nodes = name_nodes(&running);
+    let headline = match running.len() as u64 {
+        0 => text!("No replica of the hot key is running.").to_owned(),
+        number if running.len() < key.replicas.len() => count!(
+            number,
+            "One hot key loads its only running replica: {nodes}.",
+            "One hot key loads its # running replicas: {nodes}."
+        ),
+        number => count!(
+            number,
+            "One hot key loads its only replica: {nodes}.",
+            "One hot key loads its # replicas: {nodes}."
+        ),
+    };
+    Caption::new(headline, text!("More nodes or tokens would not spread one key."))
 }
 
 fn overload_caption(lab: &Lab, overloaded: &[NodeId], hot_key: Option<&HotKey>) -> Caption {

@@ -8,6 +8,7 @@ mod caption;
 mod cost;
 
 pub use bars::{Bar, Bars, BarsKind, HotKey};
+pub(crate) use caption::describe_copies;
 pub use cost::cost_rows;
 
 pub use super::spec::RangesMessage;
@@ -18,11 +19,13 @@ use ringside_lab::frame::Frame;
 use ringside_lab::scenario::PlacedTokens;
 use ringside_lab::views::ring::ranges::{
     self, Handover, HashRingData, MemberChange, hash_ring_data, last_member_change,
+    members_around_last_change,
 };
 use ringside_lab::views::ring::{RingToken, Topic};
 use ringside_lab::views::staleness::ClusterLoad;
 use ringside_lab::{NodeId, Token};
 
+use crate::format::whole_percent;
 use crate::model::{Feature, Snapshot, ViewFrame};
 use crate::session::{Change, Session};
 
@@ -72,6 +75,35 @@ pub struct RangesFrame {
 }
 
 impl RangesFrame {
+    /// Returns the shares of the drawn ring that a node owns, and of which it is a replica. They are rounded as the bars are.
+    pub fn describe_shares(&self, node: NodeId) -> [String; 2] {
+        let present = &self.data.nodes[node.index()];
+        let bar = self.bars.rows.iter().find(|bar| bar.node == node);
+        let (owned, figure) = match (&self.bars.kind, bar) {
+            (BarsKind::Work { .. }, _) => {
+                (present.primary_share, whole_percent(present.primary_share))
+            }
+            (_, Some(bar)) => (bar.length, bar.figure.clone()),
+            (_, None) => (0.0, whole_percent(0.0)),
+        };
+        let replicated = self.handover.as_ref().map_or(present.replica_share, |handover| {
+            handover
+                .replica_shares
+                .iter()
+                .find(|(other, _)| *other == node)
+                .map_or(0.0, |(_, share)| *share)
+        });
+        let is_same = (replicated - owned).abs() < 1e-9;
+        [figure.clone(), if is_same { figure } else { whole_percent(replicated) }]
+    }
+
+    /// Whether all ranges have one length. A join or a leave ends that.
+    pub fn is_even(&self) -> bool {
+        self.ranges
+            .iter()
+            .all(|range| (range.length() * self.ranges.len() as f64 - 1.0).abs() < 0.01)
+    }
+
     /// Converts a position from a fraction of a full turn to the scenario's number for it, if there is one.
     pub(crate) fn number_at(&self, position: f64) -> Option<i64> {
         self.placed_tokens.as_ref()?.number_at(position)
@@ -83,13 +115,20 @@ impl RangesFrame {
     }
 }
 
+/// What a handover is computed from.
+#[derive(Debug, PartialEq)]
+struct HandoverInputs {
+    change: MemberChange,
+    members: [Vec<NodeId>; 2],
+    n: u16,
+}
+
 /// The feature that builds the ranges.
 #[derive(Debug, Default)]
 pub struct Ranges {
     /// The user's last choice between the handover (`true`) and the present ring (`false`), with the join or leave that it applies to.
     handover_choice: Option<(MemberChange, bool)>,
-    /// The latest handover, with the members that it was computed for.
-    cached_handover: Option<(Vec<NodeId>, Rc<Handover>)>,
+    cached_handover: Option<(HandoverInputs, Option<Rc<Handover>>)>,
 }
 
 impl Ranges {
@@ -113,14 +152,15 @@ impl Ranges {
         if !is_shown {
             return None;
         }
-        let members = session.lab().cluster().ring().nodes();
-        self.cached_handover.take_if(|(cached_members, handover)| {
-            cached_members != members || handover.change != change
-        });
-        let (_, handover) = self.cached_handover.get_or_insert_with(|| {
-            (members.to_vec(), Rc::new(ranges::handover(session.lab(), change)))
-        });
-        Some(handover.clone())
+        let lab = session.lab();
+        let inputs = HandoverInputs {
+            change,
+            members: members_around_last_change(lab),
+            n: frame.quorum.n(),
+        };
+        self.cached_handover.take_if(|(known, _)| *known != inputs);
+        let compute = || (inputs, ranges::handover(lab, change).map(Rc::new));
+        self.cached_handover.get_or_insert_with(compute).1.clone()
     }
 }
 

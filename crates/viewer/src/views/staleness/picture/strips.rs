@@ -8,7 +8,7 @@ use super::slo_rows::{describe_budget, figures_left, statement_height};
 use super::{Chart, Field, Form, GAP, Ink, LINE, PADDING, Stretch, fits, wrap};
 use crate::drawing::Point;
 use crate::drawing::scene::{Align, Rect, Size, Text, TextStyle};
-use crate::views::staleness::strips::{Folding, NamedPhase, Series, Strip, Strips};
+use crate::views::staleness::strips::{NamedPhase, Series, Strip, Strips};
 
 /// The height that a plot should have. Below it, strips that the caption is not about fold.
 const LEAST_PLOT: f64 = 32.0;
@@ -154,24 +154,26 @@ fn column_width(data: &Strips, phase: &NamedPhase, least: f64, most: f64) -> f64
     width
 }
 
-/// Divides the free height among the plots. A quantity that is zero throughout needs none.
+/// Divides the free height among the plots. A strip in which nothing has happened needs none.
 fn plot_heights(strips: &[Strip], free: f64) -> Vec<f64> {
-    let are_all_idle = strips.iter().all(Strip::is_idle);
+    let are_all_idle = strips.iter().all(|strip| strip.is_idle);
     let is_roomy = free >= LEAST_PLOT * (strips.len() as f64 + SUBJECT_WEIGHT);
-    let weight = |strip: &Strip| match (strip.is_idle(), strip.is_subject && is_roomy) {
+    let weight = |strip: &Strip| match (strip.is_idle, strip.is_subject && is_roomy) {
         _ if free <= 0.0 || are_all_idle => 1.0,
         (true, _) => 0.0,
         (false, true) => SUBJECT_WEIGHT,
         (false, false) => 1.0,
     };
     let mut weights: Vec<f64> = strips.iter().map(weight).collect();
+    // The first strip has the stale reads, which are the chart's subject.
     let must_stay =
-        |strip: &Strip| !strip.is_idle() && (strip.is_subject || strip.folding == Folding::Never);
-    // Latency gives way first, because its figures say most without a plot.
+        |index: &usize| !strips[*index].is_idle && (strips[*index].is_subject || *index == 0);
     let mut foldable: Vec<usize> =
-        (0..strips.len()).rev().filter(|index| !must_stay(&strips[*index])).collect();
+        (0..strips.len()).rev().filter(|index| !must_stay(index)).collect();
+    let can_fold = free > 0.0 && foldable.len() < strips.len();
+    // Latency gives way first, because its figures say most without a plot.
     ringside_sorted::sort_few_by_key(&mut foldable, |index| strips[*index].percentile.is_none());
-    for index in foldable.into_iter().filter(|_| free > 0.0 && strips.iter().any(must_stay)) {
+    for index in foldable.into_iter().filter(|_| can_fold) {
         if free < LEAST_PLOT * weights.iter().sum::<f64>() {
             weights[index] = 0.0;
         }

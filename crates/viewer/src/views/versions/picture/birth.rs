@@ -51,7 +51,7 @@ impl Cards<'_> {
         };
         let births: Vec<Birth> = self.positions.iter().filter_map(birth).collect();
         if let (Some(earlier), Some(first)) = (&self.frame.earlier, births.first()) {
-            let earlier = super::draw(earlier, &Motions::default(), marks, scene.size);
+            let earlier = super::draw(earlier, &Motions::default(), marks, self.room);
             scene.continue_from(
                 earlier,
                 SHIFT.delayed(first.start_ms),

@@ -39,7 +39,7 @@ impl Cards<'_> {
 
     /// Draws a line between two versions that no side of the partition holds both.
     pub(super) fn draw_partitions(&self, scene: &mut Scene) {
-        for pair in self.pairs(scene.size.is_narrow()) {
+        for pair in self.pairs(self.room.is_narrow()) {
             let holders = pair.versions.map(|version| holders(&self.frame.lineage, version));
             let mut sides = self.frame.sides.iter();
             let is_apart = sides.len() > 1
@@ -67,7 +67,7 @@ impl Cards<'_> {
         let frame = self.frame;
         let earlier = frame.earlier.as_deref();
         let known = earlier.map_or_default(|earlier| earlier.dots(&earlier.newest));
-        for pair in self.pairs(scene.size.is_narrow()) {
+        for pair in self.pairs(self.room.is_narrow()) {
             let is_known = frame.dots(&pair.versions).iter().all(|dot| known.contains(dot));
             self.draw_comparison(scene, &pair, start_ms.filter(|_| !is_known));
         }
@@ -91,7 +91,8 @@ impl Cards<'_> {
         let lineage = &self.frame.lineage;
         let [first, _, last] = self.generations[self.generations.len() - 1][..] else { return };
         let (Some(top), Some(bottom)) = (self.centre(first), self.centre(last)) else { return };
-        if lineage.descends(first, last) || lineage.descends(last, first) {
+        let is_ordered = lineage.descends(first, last) || lineage.descends(last, first);
+        if is_ordered && !lineage.is_false_conflict(first, last) {
             return;
         }
         let names = list(&[first, last].map(|version| value_name(lineage, version)));
@@ -132,7 +133,8 @@ impl Cards<'_> {
         } else if is_concurrent {
             self.compare_whole_clocks(scene, pair, text!("neither saw the other"), start_ms);
         }
-        if !is_concurrent {
+        let is_false_conflict = lineage.is_false_conflict(upper, lower);
+        if !is_concurrent && !is_false_conflict {
             return;
         }
         let (at, align) = match (self.is_upright, has_gap) {
@@ -149,6 +151,11 @@ impl Cards<'_> {
             scene.add_move(Move::ScaleFrom(1.5), VERDICT.delayed(start_ms));
         }
         let verdict = |y, words| Text::word(Point::new(0.0, y), words).aligned(align).bad_if(true);
+        if is_false_conflict {
+            scene.describe(text!("The clocks are concurrent, but that is a false conflict."));
+            scene.try_text_over_lines(verdict(-9.0, text!("concurrent")));
+            return scene.try_text_over_lines(verdict(9.0, text!("a false conflict")).strong());
+        }
         if has_gap || !(one.covers_as_plain_vector(other) || other.covers_as_plain_vector(one)) {
             // Between three cards, the holders of the lower one may be in the way.
             let mut places = [0.0, -14.0].into_iter().map(|y| verdict(y, text!("concurrent")));

@@ -22,11 +22,19 @@ const WRAPPED_WIDTH: f64 = 148.0;
 const MAX_ROWS: usize = 4;
 /// The number of words on the cards from which older generations are left out.
 const MAX_WORDS: usize = 32;
+/// The factors by which few cards grow to use the room.
+const ZOOMS: [f64; 4] = [2.0, 1.7, 1.45, 1.2];
+/// The width that stays free on the right for a reader, if there is room.
+pub(super) const READER_WIDTH: f64 = 140.0;
 
 /// The versions that fit into the picture, with their positions.
 pub(super) struct Cards<'frame> {
     pub(super) frame: &'frame VersionsFrame,
     pub(super) generations: &'frame [Vec<usize>],
+    /// The size that the picture was asked for.
+    pub(super) room: Size,
+    /// The size of the scene, which is smaller if the cards are enlarged.
+    pub(super) size: Size,
     /// Whether each clock stands below its value, which leaves room for more generations.
     pub(super) is_upright: bool,
     /// The clock entries that are drawn, as indices into `Lineage::actors`.
@@ -45,7 +53,7 @@ impl<'frame> Cards<'frame> {
     /// Lays out the longest history that fits and has the versions that matter most, or else only those versions.
     pub(super) fn new(frame: &'frame VersionsFrame, size: Size) -> Self {
         if size.is_narrow() {
-            let mut cards = Self::unplaced(frame, &frame.generations, false);
+            let mut cards = Self::unplaced(frame, &frame.generations, size, false);
             cards.place_in_rows(size);
             return cards;
         }
@@ -60,19 +68,51 @@ impl<'frame> Cards<'frame> {
             .chain([&frame.newest_generations[..], std::slice::from_ref(&frame.newest)])
             .flat_map(|generations| {
                 [size.height >= TALL, size.height < TALL]
-                    .map(|is_upright| Self::unplaced(frame, generations, is_upright))
+                    .map(|is_upright| Self::unplaced(frame, generations, size, is_upright))
             })
             .find(|cards| {
                 (cards.generations.len() == 1 && !cards.is_upright) || cards.fit_in_columns(size)
             })
             .expect("the last candidate has one generation");
-        cards.place_in_columns(size);
+        let widening = (cards.large_value_width() - cards.value_width).min(cards.spare_width(size));
+        cards.value_width += widening.max(0.0);
+        let zoomed = ZOOMS.map(|zoom| Size {
+            width: (size.width / zoom).floor(),
+            height: (size.height / zoom).floor(),
+        });
+        cards.size = zoomed.into_iter().find(|size| cards.have_ample_room(*size)).unwrap_or(size);
+        cards.place_in_columns(cards.size);
         cards
+    }
+
+    /// Returns the width in which all values have room in large letters, or zero if one is too long for that.
+    fn large_value_width(&self) -> f64 {
+        let names = self
+            .generations
+            .iter()
+            .flatten()
+            .map(|version| value_name(&self.frame.lineage, *version));
+        let width = names.map(|name| TextStyle::Large.width(&name) + 16.0).fold(0.0, f64::max);
+        if width <= 260.0 { width } else { 0.0 }
+    }
+
+    /// Whether the values have large letters. The counters are always smaller than the values.
+    pub(super) fn have_large_values(&self) -> bool {
+        (1.0..=self.value_width).contains(&self.large_value_width())
+    }
+
+    /// Whether the cards fit into a size with their notes, their comparison and a reader.
+    fn have_ample_room(&self, size: Size) -> bool {
+        let rows = self.generations.iter().map(Vec::len).max().unwrap_or_default();
+        let spare_width = self.spare_width(size) * self.generations.len() as f64;
+        let height = rows as f64 * (self.height() + 98.0) + if rows > 1 { -40.0 } else { 0.0 };
+        spare_width >= READER_WIDTH && height <= size.height
     }
 
     fn unplaced(
         frame: &'frame VersionsFrame,
         generations: &'frame [Vec<usize>],
+        room: Size,
         is_upright: bool,
     ) -> Self {
         let lineage = &frame.lineage;
@@ -105,6 +145,8 @@ impl<'frame> Cards<'frame> {
         Self {
             frame,
             generations,
+            room,
+            size: room,
             is_upright,
             entry_indices,
             // An upright card must also be as wide as the list of nodes above it.
@@ -152,7 +194,7 @@ impl<'frame> Cards<'frame> {
     }
 
     /// Returns the room that three siblings need on their right, for the verdict on the outer two.
-    fn verdict_width(&self) -> f64 {
+    pub(super) fn verdict_width(&self) -> f64 {
         if self.frame.newest.len() > 2 { VERDICT_WIDTH } else { 0.0 }
     }
 
@@ -182,11 +224,13 @@ impl<'frame> Cards<'frame> {
         let column_count = self.generations.len() as f64;
         let spare = self.spare_width(size);
         self.value_width += spare.min(0.0);
-        self.gap += (spare * column_count / (column_count + 1.0)).clamp(0.0, 68.0);
+        let for_gaps = (spare * column_count - READER_WIDTH) / (column_count + 1.0);
+        self.gap += for_gaps.max(spare.min(14.0)).clamp(0.0, 68.0);
         let column_pitch = self.width() + self.gap;
         let whole_width = column_count * column_pitch - self.gap;
         let spare_width = size.width - whole_width;
-        let left = ((spare_width - self.verdict_width()) / 2.0).max(spare_width.min(16.0) / 2.0);
+        let margins = spare_width - self.verdict_width();
+        let left = (margins / 2.0).min(margins - READER_WIDTH).max(spare_width.min(16.0) / 2.0);
         let middle = size.height / 2.0;
         for (column, versions) in self.generations.iter().enumerate().rev() {
             let x = left + column as f64 * column_pitch + self.width() / 2.0;

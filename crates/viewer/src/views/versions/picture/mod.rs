@@ -13,16 +13,17 @@
 mod birth;
 mod comparison;
 mod layout;
+mod links;
 pub(crate) mod states;
 
 use ringside_lab::settings::Order;
-use ringside_lab::views::versions::{ClockEntry, Lineage, LineageVersion, WriteOutcome};
+use ringside_lab::views::versions::{ClockEntry, Lineage, LineageVersion};
 use ringside_lab::{NodeId, Person};
 use ringside_language::text;
 
+use crate::drawing::Point;
 use crate::drawing::scene::{Align, Beat, Move, Paint, Rect, Scene, Size, Text, TextStyle};
 use crate::drawing::values::ValueMarks;
-use crate::drawing::{Point, svg_point};
 use crate::format;
 use crate::state::motion::{Motion, Motions};
 use crate::views::versions::{VersionsFrame, value_name};
@@ -48,15 +49,17 @@ pub(crate) fn draw(
     marks: &ValueMarks,
     size: Size,
 ) -> Scene {
-    let mut scene = Scene::new(size);
     if frame.newest.is_empty() {
+        let mut scene = Scene::new(size);
         scene.rect(Paint::Absent, Rect::new(size.centre(), 240.0, CARD_HEIGHT), 14.0);
         scene.text(Text::word(size.centre(), text!("nothing")));
         scene.describe(text!("No replica has a version of the key."));
         return scene;
     }
     let cards = Cards::new(frame, size);
+    let mut scene = Scene::new(cards.size);
     cards.draw_edges(&mut scene);
+    cards.draw_reader(&mut scene);
     for (version, centre) in &cards.positions {
         cards.draw_card(&mut scene, marks, *version, *centre);
     }
@@ -133,41 +136,6 @@ impl Cards<'_> {
         self.positions.iter().copied().filter(is_parent).collect()
     }
 
-    /// Draws a curve to each version from its parents. A curve is dashed if it skips versions that are not drawn.
-    fn draw_edges(&self, scene: &mut Scene) {
-        let half_width = self.width() / 2.0;
-        let is_narrow = scene.size.is_narrow();
-        let curve = |from: Point, to: Point, is_blocked: bool| {
-            let is_stacked = is_narrow || from.x >= to.x;
-            let start = from.moved(if is_stacked { -half_width } else { half_width }, 0.0);
-            let end = to.moved(-half_width, 0.0);
-            // An edge that passes a column changes its height before that column, unless a card stands in its way there.
-            let bend_x = if is_blocked && !is_stacked { end.x - self.gap } else { start.x };
-            let level = if is_stacked { end } else { Point::new(bend_x + self.gap, end.y) };
-            let control_x =
-                if is_stacked { start.x - 50.0 } else { f64::midpoint(bend_x, level.x) };
-            format!(
-                "M{}H{bend_x:.1}C{control_x:.1} {:.1} {control_x:.1} {:.1} {}H{:.1}",
-                svg_point(start),
-                start.y,
-                end.y,
-                svg_point(level),
-                end.x
-            )
-        };
-        for (newer, to) in &self.positions {
-            self.begin_piece(scene, *newer, Piece::Edges, *to);
-            for (older, from) in self.parents(*newer) {
-                let is_direct = self.frame.lineage.edges.contains(&(older, *newer));
-                let paint = if is_direct { Paint::Line } else { Paint::Dashed };
-                let is_blocked = self.positions.iter().any(|(_, card)| {
-                    from.x < card.x && card.x < to.x && (card.y - to.y).abs() < self.height() / 2.0
-                });
-                scene.path(paint, curve(from.moved(-to.x, -to.y), Point::default(), is_blocked));
-            }
-        }
-    }
-
     fn draw_card(
         &self,
         scene: &mut Scene,
@@ -192,7 +160,7 @@ impl Cards<'_> {
         let clock_description = self.draw_clock(scene, version_index, centre);
         // The holders stand below the card if the card is in the lower half of a wide picture, and otherwise above it.
         let holders = holders(lineage, version_index);
-        let is_in_lower_half = !scene.size.is_narrow() && centre.y > scene.size.height / 2.0 + 1.0;
+        let is_in_lower_half = !self.room.is_narrow() && centre.y > scene.size.height / 2.0 + 1.0;
         let y = if is_in_lower_half { 1.0 } else { -1.0 } * (self.height() / 2.0 + 15.0);
         let location = match holders.len() {
             0 if is_lost => text!("lost").to_owned(),
@@ -215,23 +183,7 @@ impl Cards<'_> {
         if !holders.is_empty() && !self.try_discs(scene, &holders, left) {
             scene.try_text(label);
         }
-        let notes = self.frame.notes(version_index).join(", ");
-        if !notes.is_empty() {
-            // The notes stand opposite the location, or else on a line of their own.
-            let has_failed = version.outcome == WriteOutcome::Failed;
-            let note = |y| {
-                Text::note(Point::new(-left.x, y), &notes)
-                    .strong()
-                    .aligned(Align::End)
-                    .bad_if(has_failed)
-            };
-            // The count of hidden siblings needs the first two of these places.
-            let skipped = if self.frame.hidden_newest_count > 0 { 2 } else { 0 };
-            _ = [y, y + 20.0 * y.signum(), -y]
-                .into_iter()
-                .skip(skipped)
-                .any(|y| scene.try_text(note(y)));
-        }
+        let notes = self.draw_notes(scene, version_index, y);
         let state = match is_newest {
             // The location already says "lost" or "replaced".
             _ if is_loser && holders.is_empty() => "",
@@ -246,6 +198,31 @@ impl Cards<'_> {
             .into_iter()
             .filter(|fact| !fact.is_empty());
         scene.describe(&format!("{name}: {}.", facts.collect::<Vec<_>>().join("; ")));
+    }
+
+    /// Writes a version's warnings, or else its reader, opposite the holders at the height `y`, or else on a line of their own.
+    /// Returns them for screen readers.
+    fn draw_notes(&self, scene: &mut Scene, version: usize, y: f64) -> String {
+        let frame = self.frame;
+        let warnings = frame.warnings(version);
+        let reader = frame.describe_reader(version);
+        let all = [&warnings[..], reader.as_slice()].concat().join(", ");
+        let names_reader = warnings.is_empty() && self.reader_place().is_none();
+        let drawn = if names_reader { all.clone() } else { warnings.join(", ") };
+        let note = |y| {
+            let text = Text::note(Point::new(self.width() / 2.0 - 6.0, y), &drawn);
+            text.strong().aligned(Align::End).bad_if(!warnings.is_empty())
+        };
+        // The count of hidden siblings needs the first two places, and the comparison the last.
+        let places = [y, y + 20.0 * y.signum(), -y];
+        let is_compared = frame.newest.len() > 1 && frame.newest.contains(&version);
+        let places = match frame.hidden_newest_count {
+            0 if is_compared && warnings.is_empty() => &places[..2],
+            0 => &places[..],
+            _ => &places[2..],
+        };
+        _ = !drawn.is_empty() && places.iter().any(|y| scene.try_text(note(*y)));
+        all
     }
 
     /// Draws a disc for each replica and each other holder, filled if it holds the version. Returns whether they fit.
@@ -288,10 +265,11 @@ impl Cards<'_> {
         let room = self.value_width - 16.0;
         let value = version.value.as_deref();
         let name = value.unwrap_or(text!("deleted"));
-        let style = if TextStyle::Bold.width(name) <= room {
-            TextStyle::Bold
-        } else {
-            TextStyle::StrongNote
+        let fits_in_two_lines = TextStyle::Bold.wrap(name, room).len() <= 2;
+        let style = match (self.have_large_values(), fits_in_two_lines) {
+            (true, _) => TextStyle::Large,
+            (false, true) => TextStyle::Bold,
+            (false, false) => TextStyle::StrongNote,
         };
         let (first, second) = style.split_to_fit(name, room);
         let line =
@@ -301,7 +279,7 @@ impl Cards<'_> {
             scene.text(line(first, 18.0));
         } else {
             heading.y -= 7.0;
-            scene.text(line(first, 4.0));
+            scene.text(line(first, 3.0));
             scene.text(line(second, 21.0));
         }
         let node = version.dot.actor.node;
@@ -343,10 +321,22 @@ impl Cards<'_> {
             let counter = version.clock_entries[*entry].latest();
             let heading = column_heading(actor, &version.clock_entries[*entry]);
             self.begin_piece(scene, version_index, Piece::Cell(column), centre);
+            if let Some(dropped) = lineage.dropped_counter(version_index, *entry) {
+                self.draw_dropped_entry(scene, actor, dropped);
+                descriptions.push(format!("{actor} {}", text!("dropped" in "clock entry")));
+                continue;
+            }
             self.draw_entry(scene, &heading, counter, is_highlighted);
             descriptions.push(format!("{actor} {counter}{}", &heading[actor.len()..]));
         }
         text!("vector clock {entries}", entries = descriptions.join(", "))
+    }
+
+    /// Draws a column that truncation has dropped from a clock: struck out.
+    fn draw_dropped_entry(&self, scene: &mut Scene, actor: &str, counter: u64) {
+        self.draw_entry(scene, actor, counter, false);
+        let corner = Point::new(self.entry_width() / 2.0 - 7.0, 5.0 - CLOCK_HEIGHT / 2.0);
+        scene.line(Paint::Bad, Point::new(-corner.x, -corner.y), corner);
     }
 
     /// Draws one column of a clock around the origin.
@@ -359,10 +349,8 @@ impl Cards<'_> {
                 .inverse_if(is_on_ink),
         );
         let counter = counter.to_string();
-        let fitting = [TextStyle::Large, TextStyle::Bold]
-            .into_iter()
-            .find(|style| style.width(&counter) < width - 6.0);
-        let style = fitting.unwrap_or(TextStyle::StrongNote);
+        let is_bold = self.have_large_values() && TextStyle::Bold.width(&counter) < width - 6.0;
+        let style = if is_bold { TextStyle::Bold } else { TextStyle::StrongNote };
         scene.text(
             Text::new(style, Point::new(0.0, 10.0), style.fit(&counter, width - 2.0))
                 .inverse_if(is_on_ink),
@@ -392,7 +380,7 @@ impl Cards<'_> {
         let stamp = stamp.unwrap_or_else(|| "?".to_owned());
         scene.text(Text::note(Point::new(0.0, -14.0), name));
         if is_stamped {
-            scene.text(Text::big(Point::new(0.0, 10.0), &stamp));
+            scene.text(Text::word(Point::new(0.0, 10.0), &stamp));
         }
         format!("{name} {stamp}")
     }
@@ -403,7 +391,7 @@ impl Cards<'_> {
         let VersionsFrame { lineage, hidden_newest_count, .. } = self.frame;
         if let Some((_, last)) = self.positions.last().filter(|_| *hidden_newest_count > 0) {
             let more = text!("+{more} more", more = hidden_newest_count);
-            let side = if scene.size.is_narrow() { -1.0 } else { 1.0 };
+            let side = if self.room.is_narrow() { -1.0 } else { 1.0 };
             let beside = last.moved(self.width() / 2.0, side * (self.height() / 2.0 + 12.0));
             scene.describe(&format!("{more}."));
             scene.text(Text::word(beside, more).aligned(Align::End));

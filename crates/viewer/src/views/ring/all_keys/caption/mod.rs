@@ -115,7 +115,9 @@ impl Store<'_> {
 
     /// Words what the picture draws, if that tells the story.
     fn of_picture(&self) -> Option<Finding> {
-        if self.has_new_setting() {
+        // "Over time" counts the reads that meet a conflict, and in a partition there are none.
+        let are_keys_split = self.frame.workload.shared_keys && !self.words.sides.is_empty();
+        if self.has_new_setting() && !are_keys_split {
             None
         } else if self.lab.faults().list().iter().all(|fault| fault.impact() == Impact::Misdates) {
             let Some(census) = &self.keys.census else { return Some(Finding::counting()) };

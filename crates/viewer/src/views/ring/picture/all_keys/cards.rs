@@ -19,7 +19,7 @@ const TITLE_HEIGHT: f64 = 26.0;
 const TITLE_WIDTH: f64 = 62.0;
 const ROW_HEIGHT: f64 = 38.0;
 /// The height from which a column has room for a gap between a card's rows.
-const TALL_COLUMN: f64 = 420.0;
+const TALL_COLUMN: f64 = 380.0;
 const BAR_HEIGHT: f64 = 11.0;
 /// A card names the writes that were not tried if they are more than this share.
 const NOTABLE_UNTRIED: f64 = 0.01;
@@ -133,7 +133,7 @@ impl AllKeysPicture<'_> {
             let part =
                 |from: f64, height| Rect::between([left, right], [top + from, top + from + height]);
             let pitch = (area.height - TITLE_HEIGHT) / 2.0;
-            let first = TITLE_HEIGHT + (pitch - ROW_HEIGHT) / 2.0;
+            let first = TITLE_HEIGHT + 1.0;
             let rows = [first, first + pitch].map(|from| part(from, ROW_HEIGHT));
             (part(0.0, TITLE_HEIGHT), rows)
         };
@@ -153,9 +153,10 @@ impl AllKeysPicture<'_> {
         if let Some(reason) = reason {
             self.ring.scene.describe(reason);
         }
+        let is_tall = area.height >= TITLE_HEIGHT + 2.0 * (ROW_HEIGHT + GAP);
         let name_width = rows.iter().map(|row| TextStyle::Note.width(row.name)).fold(0.0, f64::max);
         for (row, area) in rows.iter().zip(row_areas) {
-            self.draw_row(row, area, name_width);
+            self.draw_row(row, area, name_width, is_tall);
             self.add_buttons(card.clients, &title, row, area, reason);
         }
     }
@@ -190,7 +191,7 @@ impl AllKeysPicture<'_> {
     }
 
     /// Draws a row's name and its bar, with the figures below them.
-    fn draw_row(&mut self, row: &Row, area: Rect, name_width: f64) {
+    fn draw_row(&mut self, row: &Row, area: Rect, name_width: f64, has_room_below: bool) {
         let scene = &mut *self.ring.scene;
         let left = area.corner().moved(PADDING, 10.5);
         let width = area.width - 2.0 * PADDING;
@@ -206,6 +207,10 @@ impl AllKeysPicture<'_> {
             };
             scene.rect(paint, Rect::from_left(start, share * bar_width, BAR_HEIGHT), 2.0);
             start.x += share * bar_width;
+        }
+        if row.parts.len() == 1 && has_room_below && TextStyle::Large.width(&row.figures) <= width {
+            let text = Text::big(left.moved(width, 21.0), &row.figures);
+            return scene.text(text.aligned(Align::End).bad_if(true));
         }
         let figures = TextStyle::StrongNote.fit(&row.figures, area.width - 1.0);
         let overhang = (TextStyle::StrongNote.width(&figures) - area.width + PADDING).max(0.0);

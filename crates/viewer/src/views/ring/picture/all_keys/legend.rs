@@ -104,15 +104,23 @@ impl AllKeysPicture<'_> {
         for (index, (number, Entry { symbol, words })) in counts.iter().enumerate() {
             let scene = &mut *self.ring.scene;
             scene.describe(&format!("{words}."));
+            // A count of zero keeps its room, so that nothing moves when it rises.
+            if *number == 0 {
+                continue;
+            }
             let [column, row] = [index % columns, index / columns].map(|place| place as f64);
             let left = room.corner().moved(column * width, (row + 0.5) * height);
             symbol.draw(scene, left.moved(SYMBOL_WIDTH / 2.0, 0.0));
-            if *symbol == Symbol::Conflict && *number > 0 {
+            if *symbol == Symbol::Conflict {
                 let message = CaseMessage::Show(CaseKind::Conflict, Among::All);
                 scene.cases.push((Rect::from_left(left, width, height), message));
             }
             let figure = format::thousands(*number);
-            let style = if *number < 10_000 { TextStyle::Huge } else { TextStyle::Large };
+            let style = match *number {
+                _ if !self.words.sides.is_empty() => TextStyle::Bold,
+                ..10_000 => TextStyle::Huge,
+                _ => TextStyle::Large,
+            };
             let noun = words.replacen(&figure, "", 1);
             let indent = SYMBOL_WIDTH + style.width(&figure) + 5.0;
             scene.text(

@@ -156,7 +156,11 @@ pub(crate) fn draw(keys: &AllKeysFrame, model: &ViewModel, size: Size) -> Scene 
     let mut outlined = [&selection.nodes[..], &selection.outlined[..]].concat();
     outlined.extend(selection.inspected);
     let has_words = ranges.iter().any(|range| range.access != Access::Unmarked);
-    let stalest = if has_words { Vec::new() } else { nodes::stalest(keys) };
+    let mut stalest = nodes::stalest(keys);
+    // In a partition, the band and the cards lead.
+    stalest.retain(|(node, _)| {
+        snapshot.sides.is_empty() && (!has_words || !snapshot.frame.nodes[node.index()].up)
+    });
     let mut layout = RingLayout::new(&LayoutInput {
         named_nodes: &nodes::named(&snapshot.frame, &outlined, &stalest),
         shows_tokens: true,

@@ -237,7 +237,7 @@ impl AllKeysPicture<'_> {
         true
     }
 
-    /// Names the hints of every node that holds some. If one of these notes has no room, returns their sum instead.
+    /// Names the hints of every node that holds some, unless a partition lasts. If one of these notes has no room, returns their sum instead.
     fn label_hints(&mut self) -> Option<Entry> {
         let frame = self.ring.frame;
         let hints_of = |node: &PlacedNode| &frame.nodes[node.node.index()].hints;
@@ -255,6 +255,9 @@ impl AllKeysPicture<'_> {
             return None;
         }
         self.ring.scene.describe(&format!("{sum}."));
+        if !self.words.sides.is_empty() {
+            return None;
+        }
         let place_all = |form: usize| {
             let mut space = self.ring.layout.space.clone();
             let mut spare_words = self.spare_words();
