@@ -55,11 +55,13 @@ impl Observer for Option<LatestJoin> {
             (
                 &EntryKind::Node { node, event: Event::MemberChanged { member, status } },
                 Some(join),
-            ) if member == join.node && node != member && !status.is_gone() => {
-                if join.hearings.iter().all(|hearing| hearing.node != node) {
-                    let teller = join.last_senders.get(&node).copied();
-                    join.hearings.push(Hearing { node, at: entry.at, teller });
-                }
+            ) if member == join.node
+                && node != member
+                && !status.is_gone()
+                && join.hearings.iter().all(|hearing| hearing.node != node) =>
+            {
+                let teller = join.last_senders.get(&node).copied();
+                join.hearings.push(Hearing { node, at: entry.at, teller });
             }
             _ => {}
         }

@@ -92,10 +92,10 @@ impl Observer for Suspicions {
                 }
             }
             EntryKind::Intervention(Intervention::Remove { node, .. }) => {
-                self.end_membership(entry.at, node)
+                self.end_membership(entry.at, node);
             }
             EntryKind::Intervention(Intervention::Join(node)) => {
-                _ = self.former_members.remove(&node)
+                _ = self.former_members.remove(&node);
             }
             EntryKind::Intervention(Intervention::Crash(node) | Intervention::Wipe(node)) => {
                 self.end_those_of(entry.at, node);

@@ -83,6 +83,31 @@ fn with_compared_phases(lab: &Lab, span: ChartSpan, is_paused: bool) -> (Strips,
     (chart, seconds)
 }
 
+/// Builds the strip of the latency, with a `line` for reads and one for writes.
+fn latency_strip(
+    subjects: &[Quantity],
+    chosen: Option<Percentile>,
+    line: &dyn Fn(Quantity, &str) -> Series,
+) -> Strip {
+    let quoted = subjects.iter().find_map(|subject| subject.percentile());
+    let percentile = chosen.or(quoted).unwrap_or(Percentile::Median);
+    let waits = vec![
+        line(Quantity::Wait(OperationKind::Read, percentile), text!("reads" in "a line")),
+        line(Quantity::Wait(OperationKind::Write, percentile), text!("writes" in "a line")),
+    ];
+    Strip {
+        name: Quantity::READ_P99.row_name().to_owned(),
+        is_subject: quoted.is_some(),
+        is_idle: chosen.or(quoted).is_none() && waits.iter().all(is_steady),
+        percentile: Some(percentile),
+        note: Some(
+            if percentile == Percentile::Median { text!("median") } else { percentile.name() }
+                .to_owned(),
+        ),
+        ..Strip::new(text!("Latency"), Unit::Ms, 10.0, waits)
+    }
+}
+
 /// Builds a strip for each quantity. The `subjects` get the tall strips, and give the percentile of the latency unless
 /// one is `chosen`.
 pub(super) fn strips(
@@ -121,24 +146,7 @@ pub(super) fn strips(
     stale.axis = failed.axis.clone();
     stale.note = stale.lines[0].figures.last_mut().and_then(|figure| figure.note.take());
 
-    let quoted = subjects.iter().find_map(|subject| subject.percentile());
-    let percentile = chosen.or(quoted).unwrap_or(Percentile::Median);
-    let waits = vec![
-        line(Quantity::Wait(OperationKind::Read, percentile), text!("reads" in "a line")),
-        line(Quantity::Wait(OperationKind::Write, percentile), text!("writes" in "a line")),
-    ];
-    let waiting = Strip {
-        name: Quantity::READ_P99.row_name().to_owned(),
-        is_subject: quoted.is_some(),
-        is_idle: chosen.or(quoted).is_none() && waits.iter().all(is_steady),
-        percentile: Some(percentile),
-        note: Some(
-            if percentile == Percentile::Median { text!("median") } else { percentile.name() }
-                .to_owned(),
-        ),
-        ..Strip::new(text!("Latency"), Unit::Ms, 10.0, waits)
-    };
-
+    let waiting = latency_strip(subjects, chosen, &line);
     let mut backlog = strip(text!("Stale replicas"), Quantity::Backlog, Unit::Count, 20.0);
     if let Some(first) = phases().find(|phase| phase.span.to_ms >= chart.time.from) {
         add_repairs(&mut backlog, repair_tally(lab, &first.counts));

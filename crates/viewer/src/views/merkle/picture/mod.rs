@@ -319,9 +319,10 @@ impl Picture<'_> {
             let middle = self.roots[side].x;
             let mut at = self.value_position(side, leaf).moved(0.0, 26.0);
             at.x = at.x.clamp(middle - leeway, middle + leeway);
+            // Under the former value, a bare clock would seem to be that value's.
+            let below = Text::note(at.moved(0.0, LINE_HEIGHT), text!("now {clock}", clock = label));
+            let mut lines = [Text::note(at, &label), below].into_iter();
             // The clocks of siblings do not fit on one line.
-            let mut lines =
-                [0.0, LINE_HEIGHT].map(|y| Text::note(at.moved(0.0, y), &label)).into_iter();
             if key.versions[side].len() == 1
                 && let Some(text) = lines.find(|text| scene.is_free(text.area()))
             {

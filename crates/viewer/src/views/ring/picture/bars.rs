@@ -77,9 +77,9 @@ pub(super) fn draw(
     let bars =
         shown_bars(frame, notable, ((free_height / LEAST_ROW_HEIGHT) as usize).min(MAX_ROWS));
     let row_height = (free_height / bars.len() as f64).min(MAX_ROW_HEIGHT);
-    let rows_height = row_height * bars.len() as f64;
-    let top = room.centre.y - (rows_height + footer_height - LINE_HEIGHT) / 2.0;
-    let bottom = top + rows_height;
+    let bars_height = row_height * bars.len() as f64;
+    let top = room.centre.y - (bars_height + footer_height - LINE_HEIGHT) / 2.0;
+    let bottom = top + bars_height;
     let left = room.corner().x;
     let radius = (row_height / 2.0 - 1.0).min(17.0);
     let labels: Vec<[Text; 2]> = bars.iter().map(|bar| labels(bar, frame, model, limit)).collect();
@@ -87,12 +87,7 @@ pub(super) fn draw(
         .iter()
         .map(|[figure, note]| figure.area().width + note.area().width + 14.0)
         .fold(0.0, f64::max);
-    let least_top = match kind {
-        BarsKind::Work { .. } => limit.unwrap_or(1.0),
-        _ => LEAST_TOP_SHARE.min(2.0 / frame.bars.rows.len() as f64),
-    };
-    let longest =
-        bars.iter().map(|bar| bar.length.max(bar.former.unwrap_or(0.0))).fold(least_top, f64::max);
+    let longest = longest_length(frame, &bars);
     // Whole steps keep the bars from jittering with the width of their figures.
     let width = room.width - 2.0 * radius - 8.0 - (label_width / 30.0).ceil() * 30.0;
     let scale = Scale {
@@ -170,13 +165,24 @@ fn shown_bars<'frame>(
     bars
 }
 
+/// Returns the length that fills the width of the bars.
+fn longest_length(frame: &RangesFrame, bars: &[&Bar]) -> f64 {
+    let least = match frame.bars.kind {
+        BarsKind::Work { limit, .. } => limit.unwrap_or(1.0),
+        _ => LEAST_TOP_SHARE.min(2.0 / frame.bars.rows.len() as f64),
+    };
+    bars.iter().map(|bar| bar.length.max(bar.former.unwrap_or(0.0))).fold(least, f64::max)
+}
+
 /// Returns a bar's figure and its note, which may be empty.
 fn labels(bar: &Bar, frame: &RangesFrame, model: &ViewModel, limit: Option<f64>) -> [Text; 2] {
     let weight = model.scenario.cluster.tokens.weight_of(bar.node);
-    let node = &model.snapshot.frame.nodes[bar.node.index()];
-    let state = format::node_state(node).filter(|_| frame.handover.is_none());
+    let shown_node = &model.snapshot.frame.nodes[bar.node.index()];
+    let state = format::node_state(shown_node).filter(|_| frame.handover.is_none());
     let note = match state {
-        Some(state) if bar.note.is_none() || !node.up || node.paused => Some(state.to_owned()),
+        Some(state) if bar.note.is_none() || !shown_node.up || shown_node.paused => {
+            Some(state.to_owned())
+        }
         _ => bar.note.clone(),
     };
     let notes: Vec<String> =

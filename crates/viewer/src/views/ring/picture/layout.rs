@@ -76,6 +76,7 @@ pub struct RingLayout {
 }
 
 /// What a ring is laid out from.
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(crate) struct LayoutInput<'view> {
     pub(crate) ring: &'view RingFrame,
     pub(crate) room: Rect,

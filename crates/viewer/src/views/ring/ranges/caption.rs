@@ -189,8 +189,7 @@ fn describe_several_changes(handover: &Handover) -> String {
 }
 
 /// Says how much is copied, and which nodes give copies up, in a sentence each.
-pub(crate) fn describe_copies(copies: &Copies) -> Vec<String> {
-    let Copies { share, takers, givers } = copies;
+pub(crate) fn describe_copies(Copies { share, takers, givers }: &Copies) -> Vec<String> {
     let copied = if takers.is_empty() {
         text!("Nothing is copied.").to_owned()
     } else {
