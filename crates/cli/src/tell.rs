@@ -9,7 +9,7 @@ use clap::Args;
 use ringside_lab::answers::Recorder;
 use ringside_lab::format::capitalised;
 use ringside_lab::scenario::Event;
-use ringside_lab::story::{TimedStory, View};
+use ringside_lab::story::{Picture, TimedStory};
 use ringside_lab::{BuiltIn, Command, Duration, Instant, Lab, Scenario};
 use ringside_teaching::example::Script;
 use serde::Serialize;
@@ -65,7 +65,7 @@ struct StepOutput<'a> {
     caption: &'a str,
     /// The view that the app shows during this step, if any.
     #[serde(rename = "lens")]
-    view: Option<View>,
+    view: Option<String>,
     key: Option<&'a str>,
     /// The real time from the start of the playback until the app shows this step, at its default pace.
     shown_at_ms: Option<f64>,
@@ -208,7 +208,7 @@ fn step_outputs<'a>(timed_story: &'a TimedStory, playback_times_ms: &[f64]) -> V
         |(timed_step, shown_at_ms): (&'a ringside_lab::story::TimedStep, &f64)| StepOutput {
             at_ms: timed_step.at.as_ms(),
             caption: &timed_step.definition.caption,
-            view: timed_step.view,
+            view: timed_step.view.map(name_in_output),
             key: timed_step.key.as_deref(),
             shown_at_ms: Some(shown_at_ms.round()),
         };
@@ -235,4 +235,12 @@ fn format_story(story: &StoryOutput) -> String {
         ]);
     }
     lines.join("\n")
+}
+
+/// Returns a picture's name as the JSON output spells it.
+fn name_in_output(picture: Picture) -> String {
+    match picture {
+        Picture::AfterWrite => Picture::STALENESS.to_owned(),
+        other => other.name().replace('-', "_"),
+    }
 }

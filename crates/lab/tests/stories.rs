@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use ringside_lab::pace::{Attention, pace};
-use ringside_lab::story::{Story, TimedStory, Trigger, View};
+use ringside_lab::story::{Picture, Story, TimedStory, Trigger};
 use ringside_lab::{BuiltIn, Command, Lab, Scenario};
 use ringside_sim::{InFlight, MessageId};
 use ringside_store::Instant;
@@ -80,10 +80,10 @@ fn a_moment_that_does_not_come_is_named() {
 #[test]
 fn a_story_may_name_a_renamed_view_by_either_name() {
     for (names, view) in
-        [(["diagram", "messages"], View::Diagram), (["ranges", "hash_ring"], View::Ranges)]
+        [(["diagram", "messages"], Picture::Messages), (["ranges", "hash_ring"], Picture::Ranges)]
     {
         for name in names {
-            assert_eq!(serde_json::from_value::<View>(name.into()).ok(), Some(view), "{name}");
+            assert_eq!(serde_json::from_value::<Picture>(name.into()).ok(), Some(view), "{name}");
         }
     }
 }

@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use ringside_lab::BuiltIn;
 use ringside_lab::ScenarioError;
-use ringside_lab::story::{Trigger, View};
+use ringside_lab::story::{Picture, Trigger};
 
 /// The scenarios of the standard labs for people who run such a store.
 pub const FOR_OPERATORS: [&str; 6] =
@@ -32,7 +32,7 @@ pub struct Card {
     pub when: Trigger,
     /// The view in the card's picture, or `None` to use the step's view.
     #[serde(default)]
-    pub view: Option<View>,
+    pub view: Option<Picture>,
 }
 
 impl Card {

@@ -1,10 +1,9 @@
 //! What a screen reader hears under traffic: each action, and once its settled result.
 
 use ringside_lab::Lab;
+use ringside_lab::story::Picture;
 
 use crate::model::{ViewFrame, ViewModel};
-use crate::state::layout::StalenessChart;
-use crate::state::view::{RingPictureKind, ViewKind};
 
 /// The real time that a change gets to take effect, in milliseconds.
 const SETTLE_MS: f64 = 5_000.0;
@@ -13,7 +12,7 @@ const SETTLE_MS: f64 = 5_000.0;
 #[derive(Debug, Default)]
 pub struct Announcer {
     command_count: Option<usize>,
-    picture: Option<(ViewKind, RingPictureKind, StalenessChart)>,
+    picture: Option<Picture>,
     awaited: Option<Awaited>,
 }
 
@@ -29,7 +28,7 @@ impl Announcer {
     pub fn update(&mut self, model: &ViewModel, lab: &Lab, now_ms: f64) -> Option<String> {
         let count = lab.commands().len();
         let known = self.command_count.replace(count).unwrap_or(count);
-        let picture = (model.layout.view, model.layout.ring_picture, model.layout.staleness_chart);
+        let picture = model.layout.picture();
         let is_new_picture = self.picture.replace(picture) != Some(picture);
         if !model.is_caption_busy() {
             self.awaited = None;

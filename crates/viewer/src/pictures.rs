@@ -52,7 +52,7 @@ fn lay_out(viewer: &Viewer, size: Size) -> Option<Scene> {
         ViewFrame::AllKeys(frame) => ring::picture::all_keys::draw(frame, &model, size),
         ViewFrame::Gossip(frame) => gossip::picture::draw(frame, snapshot, lab, size),
         ViewFrame::Twins(frame) => twins::picture::draw(frame, &model, size),
-        ViewFrame::Nothing if model.layout.view == ViewKind::Ring => {
+        ViewFrame::Nothing if model.layout.view() == ViewKind::Ring => {
             with_motion(ring::picture::draw(&model, size), &model)
         }
         ViewFrame::Nothing

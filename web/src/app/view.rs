@@ -2,12 +2,12 @@
 //!
 //! Stage has one bar in place of the controls, or the same layout with larger text. An embedded run shows part of it.
 
-use ringside_lab::story::RingDetail;
+use ringside_lab::story::{Picture, RingDetail};
 use ringside_language::text;
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::request_form::Verb;
-use ringside_viewer::state::view::{RingPictureKind, ViewKind};
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Chunk, FoldedControls, Message, ViewModel};
 use yew::prelude::*;
 
@@ -45,7 +45,7 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
     }
     let story = model.guide.standalone_story();
     let story_bar = story.map_or_default(|story| story_bar(runtime, story));
-    let view = model.layout.view;
+    let view = model.layout.view();
     let has_store = !model.guide.shows_figure();
     let has_stage_bar = model.has_stage_bar();
     let has_tabs = has_store && !has_stage_bar && (!model.is_lesson_shown() || model.has_tiles());
@@ -132,15 +132,15 @@ fn embedded(runtime: &Runtime, model: &ViewModel, embedding: Embedding) -> Html 
 }
 
 fn picture(runtime: &Runtime, model: &ViewModel) -> Html {
-    let ring_part = match model.layout.ring_picture {
-        RingPictureKind::OneKey => None,
-        RingPictureKind::AllKeys => Some(Chunk::AllKeys),
-        RingPictureKind::Ranges => Some(Chunk::Ranges),
+    let ring_part = match model.layout.picture() {
+        Picture::AllKeys => Some(Chunk::AllKeys),
+        Picture::Ranges => Some(Chunk::Ranges),
+        _ => None,
     };
     // "One key" stays while the code of another picture is loading.
     let ring_part =
         ring_part.filter(|chunk| model.is_ready(*chunk) || model.has_download_failed(*chunk));
-    match model.layout.view {
+    match model.layout.view() {
         _ if model.snapshot.lecture.as_ref().is_some_and(|lecture| lecture.slide.is_some()) => {
             chunk(runtime, model, Chunk::LectureSlide)
         }

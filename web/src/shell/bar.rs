@@ -12,7 +12,7 @@ use super::menus::{MAIN_MENU, main_menu, share_button};
 use super::notices;
 use crate::runtime::Runtime;
 use crate::shell::controls::settings_button;
-use crate::widgets::{Picture, focus, icon, manual_link};
+use crate::widgets::{Icon, focus, icon, manual_link};
 
 /// The element id of the title.
 const TITLE: &str = "run-title";
@@ -35,7 +35,7 @@ pub(crate) fn bar(runtime: &Runtime, model: &ViewModel) -> Html {
                     }
                     <button type="button" class="icon-button" aria-label={text!("Close the story")}
                         title={text!("Close the story")} onclick={runtime.callback(close_story)}>
-                        { icon(Picture::Close) }
+                        { icon(Icon::Close) }
                     </button>
                 </span>
             }
@@ -50,7 +50,7 @@ pub(crate) fn bar(runtime: &Runtime, model: &ViewModel) -> Html {
             { share_button(runtime, model) }
             <button type="button" class="bar-stage" aria-keyshortcuts="Alt+L L" aria-pressed={model.layout.is_stage_on.to_string()}
                 onclick={runtime.send_callback(LayoutMessage::ToggleStage)}>{ text!("Stage") }</button>
-            <button type="button" aria-label={text!("Menu")} popovertarget={MAIN_MENU}>{ icon(Picture::More) }</button>
+            <button type="button" aria-label={text!("Menu")} popovertarget={MAIN_MENU}>{ icon(Icon::More) }</button>
             { main_menu(runtime, model) }
         </header>
     }
@@ -94,13 +94,13 @@ fn undo_and_reset(runtime: &Runtime, model: &ViewModel) -> Html {
             if model.offers_undo() {
                 <button type="button" class="bar-action" data-repeats="" disabled={!model.can_undo} title={text!("Undo (Ctrl+Z)")}
                     aria-label={text!("Undo")} aria-keyshortcuts="Control+Z" onclick={runtime.send_callback(Message::Undo)}>
-                    { icon(Picture::Undo) }<span>{ text!("Undo") }</span>
+                    { icon(Icon::Undo) }<span>{ text!("Undo") }</span>
                 </button>
             }
             if !model.is_lesson_shown() {
                 <button type="button" class="bar-action" title={text!("Restart this run")}
                     aria-label={text!("Reset")} onclick={runtime.send_callback(RunMessage::Reset)}>
-                    { icon(Picture::Reset) }<span>{ text!("Reset") }</span>
+                    { icon(Icon::Reset) }<span>{ text!("Reset") }</span>
                 </button>
             }
         </>

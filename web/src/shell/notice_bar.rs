@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use crate::browser::{url, windows};
 use crate::runtime::Runtime;
-use crate::widgets::{Modal, Picture, icon};
+use crate::widgets::{Icon, Modal, icon};
 
 /// Renders whose homework is shown, and the notice. A screen reader announces that politely, unless a link could not be opened.
 pub(crate) fn notices(runtime: &Runtime, model: &ViewModel) -> Html {
@@ -126,7 +126,7 @@ fn shown(runtime: &Runtime, model: &ViewModel, notice: &Notice) -> Html {
             { action }
             <button type="button" class="icon-button" aria-label={text!("Dismiss")}
                 onclick={runtime.send_callback(Message::DismissNotice)}>
-                { icon(Picture::Close) }
+                { icon(Icon::Close) }
             </button>
         </p>
     }

@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use super::step_row::StepButtons;
 use crate::runtime::Runtime;
-use crate::widgets::{Picture, icon};
+use crate::widgets::{Icon, icon};
 
 /// The element id of the place under a question, into which a lesson renders its choices.
 pub(crate) const CHOICES: &str = "caption-choices";
@@ -157,7 +157,7 @@ fn offers(runtime: &Runtime, model: &ViewModel) -> Html {
             if is_in_tour {
                 <button type="button" class="icon-button" aria-label={text!("Leave the tour")}
                     title={text!("Leave the tour")} onclick={runtime.send_callback(Message::CloseTour)}>
-                    { icon(Picture::Close) }
+                    { icon(Icon::Close) }
                 </button>
             }
         </div>

@@ -75,7 +75,7 @@ pub(crate) fn scene_view(runtime: &Runtime, model: &ViewModel) -> Html {
         }
         _ => Html::default(),
     };
-    let details = (model.layout.view != ViewKind::Messages).then_some(SidePanel::Details);
+    let details = (model.layout.view() != ViewKind::Messages).then_some(SidePanel::Details);
     view_frame(
         runtime,
         model,

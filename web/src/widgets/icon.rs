@@ -4,7 +4,7 @@ use yew::prelude::*;
 
 /// A picture of 16 by 16 units, drawn in the colour of the text around it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Picture {
+pub(crate) enum Icon {
     /// A triangle.
     Play,
     /// Two bars.
@@ -39,7 +39,7 @@ pub(crate) enum Picture {
     Sliders,
 }
 
-impl Picture {
+impl Icon {
     /// Returns the picture as an SVG path.
     pub(crate) const fn path(self) -> &'static str {
         match self {
@@ -88,7 +88,7 @@ impl Picture {
 }
 
 /// Renders an icon beside a text, or in a button with a name, that means the same.
-pub(crate) fn icon(picture: Picture) -> Html {
+pub(crate) fn icon(picture: Icon) -> Html {
     html! {
         <svg class={picture.class()} viewBox="0 0 16 16" aria-hidden="true" focusable="false">
             <path d={picture.path()} />

@@ -31,7 +31,7 @@ pub(crate) use explainer::Explainer;
 pub(crate) use focus::{StartAtTop, focus, reveal, use_focus_inside, use_reveal_on_opening};
 pub(crate) use focus_rescue::{FocusRescue, is_focus_lost};
 pub(crate) use fold::fold;
-pub(crate) use icon::{Picture, icon};
+pub(crate) use icon::{Icon, icon};
 pub(crate) use manual_link::{manual_link, read_more};
 pub(crate) use modal::Modal;
 pub(crate) use panel::Panel;

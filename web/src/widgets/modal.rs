@@ -4,7 +4,7 @@ use ringside_language::text;
 use web_sys::HtmlDialogElement;
 use yew::prelude::*;
 
-use super::{Picture, icon};
+use super::{Icon, icon};
 use crate::browser::styles;
 
 /// The props of `Modal`.
@@ -51,7 +51,7 @@ pub(crate) fn Modal(props: &ModalProps) -> Html {
                     <h2 tabindex="-1">{ props.title }</h2>
                     { props.aside.clone() }
                     <button type="button" class="icon-button" aria-label={text!("Close")} title={text!("Close")} onclick={close.reform(|_| ())}>
-                        { icon(Picture::Close) }
+                        { icon(Icon::Close) }
                     </button>
                 </div>
                 { props.children.clone() }

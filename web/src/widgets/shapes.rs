@@ -8,7 +8,7 @@ use ringside_viewer::drawing::scene::{
 use ringside_viewer::drawing::{Point, svg_number, svg_point};
 use yew::prelude::*;
 
-use crate::widgets::Picture;
+use crate::widgets::Icon;
 
 /// One group of a scene. The props are equal if the groups are, so a new scene renders only what has changed.
 #[derive(Properties)]
@@ -96,7 +96,7 @@ fn shape(key: usize, shape: &Shape) -> Html {
         Shape::Value(mark, area) => {
             let (class, d) = match mark {
                 Some(mark) => (mark.hue.class(), mark.outline.path()),
-                None => ("is-deleted", Picture::Tombstone.path()),
+                None => ("is-deleted", Icon::Tombstone.path()),
             };
             let transform =
                 format!("translate({}) scale({:.2})", svg_point(area.corner()), area.width / 16.0);

@@ -10,6 +10,7 @@ mod moment;
 mod narrator;
 pub mod opening;
 pub mod pace;
+mod picture;
 mod remarks;
 mod text;
 mod timing;
@@ -17,6 +18,7 @@ mod watched;
 
 pub use moment::{EmptyFilter, InterventionKind, NodeFilter, OperationFilter, Trigger};
 pub use narrator::{Cue, Narrator, Rehearsal};
+pub use picture::Picture;
 pub use timing::{StepSearch, TimedStep, TimedStory, UnreachedStep};
 pub use watched::{WatchedOperation, WatchedOperations};
 
@@ -67,7 +69,7 @@ pub struct Look {
     /// The view of the run.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[serde(rename = "lens")]
-    pub view: Option<View>,
+    pub view: Option<Picture>,
     /// The percentile that "Over time" shows for Waiting. It stays after the story.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub percentile: Option<Percentile>,
@@ -172,40 +174,4 @@ impl Look {
     pub fn is_default(&self) -> bool {
         *self == Self::default()
     }
-}
-
-/// The view of the app that a step shows.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum View {
-    /// The replicas of the selected key, with the messages in flight.
-    Ring,
-    /// The messages of the selected operation.
-    #[serde(alias = "messages")]
-    Diagram,
-    /// The versions of the selected key.
-    Versions,
-    /// The Merkle exchanges.
-    Merkle,
-    /// The nodes' views of each other.
-    Gossip,
-    /// Two runs side by side.
-    Twins,
-    /// Staleness: stale reads by the time since a write.
-    Staleness,
-    /// Staleness: the live chart.
-    OverTime,
-    /// Staleness: the SLOs.
-    Slos,
-    /// Staleness: the table of the nodes.
-    Nodes,
-    /// The ring with "Ranges" switched on.
-    #[serde(alias = "hash_ring")]
-    Ranges,
-    /// Staleness: one write with its inconsistency window.
-    OneWrite,
-    /// The ring with all keys, their stale replicas, and the ranges that cannot reach a quorum.
-    AllKeys,
-    /// The table of R and W.
-    Compare,
 }

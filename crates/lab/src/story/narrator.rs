@@ -8,7 +8,7 @@
 
 use ringside_store::Instant;
 
-use super::View;
+use super::Picture;
 use super::timing::{TimedStep, TimedStory};
 use crate::lab::Lab;
 use crate::story::pace::{Attention, Stretch, TimeConverter, pace, pace_of_script};
@@ -161,7 +161,7 @@ fn stretch_after_step(shown_step: &TimedStep, is_caption_read: bool, lab: &Lab) 
         // These views show charts, which need virtual time to keep passing.
         None if matches!(
             shown_step.view,
-            Some(View::Staleness | View::OverTime | View::Slos | View::Nodes)
+            Some(Picture::AfterWrite | Picture::OverTime | Picture::Slos | Picture::Nodes)
         ) =>
         {
             Some(pace(lab, Attention::Measurements))

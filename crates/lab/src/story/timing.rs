@@ -13,7 +13,7 @@ use ringside_store::{Instant, Operation, RequestId};
 
 use super::moment::Trigger;
 use super::watched::WatchedOperations;
-use super::{Step, Story, View};
+use super::{Picture, Step, Story};
 use crate::lab::Lab;
 use crate::observers::Mark;
 use crate::scenario::Scenario;
@@ -49,7 +49,7 @@ pub struct TimedStep {
     /// The key to select. It comes from the step, or else from the step's operation, or else from an earlier step.
     pub key: Option<String>,
     /// The view to show. It comes from the step or from an earlier step, and is `None` if no step so far names a view.
-    pub view: Option<View>,
+    pub view: Option<Picture>,
 }
 
 /// A step whose trigger did not fire before the scenario ended.

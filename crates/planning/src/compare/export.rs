@@ -47,7 +47,7 @@ impl Table {
     pub fn link_of(&self, place: Place) -> Option<String> {
         let scenario = self.scenario_of(place);
         let end = Instant::ZERO + scenario.duration;
-        Some(format!("#{}?lens=staleness", pack(scenario, end)?))
+        Some(format!("#{}?lens=over-time", pack(scenario, end)?))
     }
 
     /// Returns the table as English text: the headings, and then the rows. A cell can have several lines.

@@ -19,7 +19,7 @@ use ringside_lab::Command;
 use ringside_lab::ScenarioError;
 use ringside_lab::format::list;
 use ringside_lab::scenario::{Event, Tokens};
-use ringside_lab::story::{Look, OperationFilter, Step, Story, Trigger, View};
+use ringside_lab::story::{Look, OperationFilter, Picture, Step, Story, Trigger};
 use ringside_lab::{BuiltIn, Scenario};
 
 use crate::plain_word::why_not_plain;
@@ -296,7 +296,11 @@ impl Clocks {
                 (_, clock) => text!("The second version is written. Its clock is {clock}."),
             },
             // `look` says what the app shows during the step.
-            look: Look { view: Some(View::Versions), key: Some(KEY.to_owned()), ..Look::default() },
+            look: Look {
+                view: Some(Picture::Versions),
+                key: Some(KEY.to_owned()),
+                ..Look::default()
+            },
             playback_time: None,
             stop: false,
             is_self_paced: false,

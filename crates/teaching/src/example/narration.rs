@@ -3,7 +3,7 @@
 
 use std::ops::Range;
 
-use ringside_lab::story::View;
+use ringside_lab::story::Picture;
 use ringside_language::text;
 
 use super::error::{ExampleError, Suggestion};
@@ -11,30 +11,11 @@ use super::line::{Line, strip_bullets, without_comment};
 use super::puzzle_lines::refusal;
 use super::wording;
 
-/// The English names of the views and pictures. An example has no traffic, so it cannot show All keys.
-const VIEWS: [(&str, View); 15] = [
-    ("Ring", View::Ring),
-    ("One key", View::Ring),
-    ("Ranges", View::Ranges),
-    ("Messages", View::Diagram),
-    ("Versions", View::Versions),
-    ("Merkle trees", View::Merkle),
-    ("Staleness", View::OneWrite),
-    ("One write", View::OneWrite),
-    ("After a write", View::Staleness),
-    ("Over time", View::OverTime),
-    ("SLOs", View::Slos),
-    ("Nodes", View::Nodes),
-    ("Compare", View::Compare),
-    ("Gossip", View::Gossip),
-    ("Twins", View::Twins),
-];
-
 /// The words and the views of an example, each with the number of its line.
 #[derive(Clone, Debug, Default)]
 pub struct Narration {
     words: Vec<(u32, String)>,
-    views: Vec<(u32, View)>,
+    views: Vec<(u32, Picture)>,
 }
 
 enum NarrationLine<'text> {
@@ -77,7 +58,7 @@ impl Narration {
     }
 
     /// Returns the last `view` line up to a line, as its number and its view.
-    pub fn view_at(&self, line: u32) -> Option<(u32, View)> {
+    pub fn view_at(&self, line: u32) -> Option<(u32, Picture)> {
         self.views.iter().rfind(|(number, _)| *number <= line).copied()
     }
 
@@ -108,11 +89,14 @@ pub(super) fn statement_of(line: &str) -> Option<&str> {
     NarrationLine::of(line).map(|_| without_comment(strip_bullets(line)))
 }
 
-fn find_view(line: u32, name: &str) -> Result<View, ExampleError> {
+fn find_view(line: u32, name: &str) -> Result<Picture, ExampleError> {
     let plain = name.trim_end_matches(['.', ';']).split_whitespace().collect::<Vec<_>>().join(" ");
-    let found = VIEWS.iter().find(|(other, _)| other.eq_ignore_ascii_case(&plain));
-    found.map(|(_, view)| *view).ok_or_else(|| {
-        let names = VIEWS.map(|(name, _)| name).join(", ");
+    // An example has no traffic, so it cannot show All keys.
+    let is_offered = |picture: &Picture| *picture != Picture::AllKeys;
+    Picture::find(&plain, Picture::OneWrite).filter(is_offered).ok_or_else(|| {
+        let pictures = Picture::ALL.into_iter().filter(is_offered);
+        let names =
+            pictures.map(|picture| picture.label().english()).collect::<Vec<_>>().join(", ");
         refusal(line, name, text!("An example can show these views: {names}."))
     })
 }

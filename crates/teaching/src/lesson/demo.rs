@@ -1,6 +1,6 @@
 //! Ready demos: runs of the lessons, told without their questions.
 
-use ringside_lab::story::View;
+use ringside_lab::story::Picture;
 use ringside_language::{Label, label};
 
 use super::{Lesson, LessonRun};
@@ -17,64 +17,94 @@ pub struct Demo {
     /// The index of the step that the demo's card shows.
     pub step: usize,
     /// The view whose miniature stands on the card, beside the ring's.
-    pub view: View,
+    pub view: Picture,
 }
 
 /// The demos, in the order of the course.
 pub const DEMOS: [Demo; 12] = [
-    Demo { lesson: "keys", title: label!("Consistent hashing"), run: 0, step: 5, view: View::Ring },
-    Demo { lesson: "stale", title: label!("A stale read"), run: 0, step: 6, view: View::OverTime },
+    Demo {
+        lesson: "keys",
+        title: label!("Consistent hashing"),
+        run: 0,
+        step: 5,
+        view: Picture::OneKey,
+    },
+    Demo {
+        lesson: "stale",
+        title: label!("A stale read"),
+        run: 0,
+        step: 6,
+        view: Picture::OverTime,
+    },
     Demo {
         lesson: "quorums",
         title: label!("Overlapping quorums"),
         run: 0,
         step: 1,
-        view: View::Diagram,
+        view: Picture::Messages,
     },
-    Demo { lesson: "repair", title: label!("Read repair"), run: 0, step: 2, view: View::Versions },
+    Demo {
+        lesson: "repair",
+        title: label!("Read repair"),
+        run: 0,
+        step: 2,
+        view: Picture::Versions,
+    },
     Demo {
         lesson: "siblings",
         title: label!("Vector clocks and siblings"),
         run: 0,
         step: 3,
-        view: View::Versions,
+        view: Picture::Versions,
     },
     Demo {
         lesson: "partition",
         title: label!("Writes in a partition"),
         run: 0,
         step: 2,
-        view: View::Diagram,
+        view: Picture::Messages,
     },
     Demo {
         lesson: "handoff",
         title: label!("Sloppy quorums and hints"),
         run: 0,
         step: 2,
-        view: View::Diagram,
+        view: Picture::Messages,
     },
     Demo {
         lesson: "clocks",
         title: label!("Last write wins, or siblings"),
         run: 0,
         step: 2,
-        view: View::Versions,
+        view: Picture::Versions,
     },
     Demo {
         lesson: "carts",
         title: label!("Merging two carts"),
         run: 0,
         step: 2,
-        view: View::Versions,
+        view: Picture::Versions,
     },
-    Demo { lesson: "merkle", title: label!("Merkle trees"), run: 0, step: 2, view: View::Merkle },
-    Demo { lesson: "deletes", title: label!("Tombstones"), run: 0, step: 1, view: View::Versions },
+    Demo {
+        lesson: "merkle",
+        title: label!("Merkle trees"),
+        run: 0,
+        step: 2,
+        view: Picture::Merkle,
+    },
+    Demo {
+        lesson: "deletes",
+        title: label!("Tombstones"),
+        run: 0,
+        step: 1,
+        view: Picture::Versions,
+    },
     Demo {
         lesson: "slo",
         title: label!("Staleness and an SLO"),
         run: 1,
         step: 5,
-        view: View::OverTime,
+        view: Picture::OverTime,
     },
 ];
 

@@ -5,7 +5,7 @@ use std::f64::consts::TAU;
 use ringside_lab::Scenario;
 use ringside_lab::escape::escaped;
 use ringside_lab::scenario::Tokens;
-use ringside_lab::story::View;
+use ringside_lab::story::Picture;
 use ringside_language::text;
 use ringside_store::NodeId;
 
@@ -24,7 +24,7 @@ pub(super) fn picture(question: &Question, scenario: &Scenario) -> Option<String
         None
     } else if !marked.is_empty() {
         tree(&keys, scenario.store.anti_entropy.depth.into(), &marked)
-    } else if question.look.view == Some(View::Ranges) {
+    } else if question.look.view == Some(Picture::Ranges) {
         ring(&keys, scenario)
     } else {
         None

@@ -1,7 +1,7 @@
 //! The first five minutes: the steps that the filled button leads through after the opening. They show each of the five
 //! animations once, in one run.
 
-use ringside_lab::story::View;
+use ringside_lab::story::Picture;
 use ringside_language::{Label, label};
 
 use crate::state::offer::Offer;
@@ -13,27 +13,31 @@ pub(super) const QUORUM: [u16; 3] = [3, 2, 2];
 pub(super) struct Step {
     pub(super) question: Label,
     pub(super) offer: Offer,
-    pub(super) view: View,
+    pub(super) view: Picture,
 }
 
-const fn step(question: Label, offer: Offer, view: View) -> Step {
+const fn step(question: Label, offer: Offer, view: Picture) -> Step {
     Step { question, offer, view }
 }
 
 pub(super) const STEPS: [Step; 15] = [
-    step(label!("What if the network splits?"), Offer::Partition, View::Ring),
-    step(label!("Can Ann still write?"), Offer::Write, View::Ring),
-    step(label!("Can Ben write too?"), Offer::WriteAsBen, View::Ring),
-    step(label!("What if one vote were enough?"), Offer::RewindWithW(1), View::Ring),
-    step(label!("What if the network is whole again?"), Offer::Heal, View::Ring),
-    step(label!("Which write is newer?"), Offer::CompareClocks, View::Versions),
-    step(label!("How do two values become one?"), Offer::Merge, View::Versions),
-    step(label!("What if a replica misses a write?"), Offer::LoseWrite, View::Merkle),
-    step(label!("How does it find what it missed?"), Offer::CompareTrees, View::Merkle),
-    step(label!("What happens with many keys and clients?"), Offer::StartTraffic, View::OverTime),
-    step(label!("What if one answer were enough?"), Offer::ChangeR(2, 1), View::OverTime),
-    step(label!("Can stale reads be ruled out?"), Offer::UseMajorities(2), View::OverTime),
-    step(label!("What if the network splits now?"), Offer::Partition, View::OverTime),
-    step(label!("Which keys fail?"), Offer::ShowAllKeys, View::AllKeys),
-    step(label!("And after the partition?"), Offer::Heal, View::AllKeys),
+    step(label!("What if the network splits?"), Offer::Partition, Picture::OneKey),
+    step(label!("Can Ann still write?"), Offer::Write, Picture::OneKey),
+    step(label!("Can Ben write too?"), Offer::WriteAsBen, Picture::OneKey),
+    step(label!("What if one vote were enough?"), Offer::RewindWithW(1), Picture::OneKey),
+    step(label!("What if the network is whole again?"), Offer::Heal, Picture::OneKey),
+    step(label!("Which write is newer?"), Offer::CompareClocks, Picture::Versions),
+    step(label!("How do two values become one?"), Offer::Merge, Picture::Versions),
+    step(label!("What if a replica misses a write?"), Offer::LoseWrite, Picture::Merkle),
+    step(label!("How does it find what it missed?"), Offer::CompareTrees, Picture::Merkle),
+    step(
+        label!("What happens with many keys and clients?"),
+        Offer::StartTraffic,
+        Picture::OverTime,
+    ),
+    step(label!("What if one answer were enough?"), Offer::ChangeR(2, 1), Picture::OverTime),
+    step(label!("Can stale reads be ruled out?"), Offer::UseMajorities(2), Picture::OverTime),
+    step(label!("What if the network splits now?"), Offer::Partition, Picture::OverTime),
+    step(label!("Which keys fail?"), Offer::ShowAllKeys, Picture::AllKeys),
+    step(label!("And after the partition?"), Offer::Heal, Picture::AllKeys),
 ];

@@ -1,16 +1,16 @@
 //! The one list of what an incident offers. Everything else could give its cause away, or turn back time.
 
+use ringside_lab::story::Picture;
+
 use super::Guide;
 use crate::message::{
     LayoutMessage, LessonMessage, Message, RunMessage, SelectionMessage, Shortcut,
 };
-use crate::state::layout::StalenessChart;
 use crate::state::lesson::{LessonPosition, Section};
 
 impl Guide {
     /// The charts of an incident.
-    pub const INCIDENT_CHARTS: [StalenessChart; 3] =
-        [StalenessChart::OverTime, StalenessChart::Slos, StalenessChart::Nodes];
+    pub const INCIDENT_CHARTS: [Picture; 3] = [Picture::OverTime, Picture::Slos, Picture::Nodes];
 
     /// Whether the open lesson is an incident.
     pub const fn is_in_incident(&self) -> bool {
@@ -27,7 +27,7 @@ impl Guide {
 
 fn is_offered(message: &Message) -> bool {
     match message {
-        Message::Layout(LayoutMessage::ShowChart(chart)) => Guide::INCIDENT_CHARTS.contains(chart),
+        Message::Layout(LayoutMessage::ShowPicture(chart)) => Guide::INCIDENT_CHARTS.contains(chart),
         // Investigating and acting. The challenge decides which commands are allowed.
         Message::Command(_)
         | Message::Selection(SelectionMessage::InspectNode(_) | SelectionMessage::SetKey(_))

@@ -181,7 +181,7 @@ impl Guide {
             // Ranges makes its own offers.
             _ if situation.shows_ranges => return None,
             State::Tour { step: position, .. }
-                if position.view().map(ViewKind::from) == Some(view)
+                if position.view().map(ViewKind::of) == Some(view)
                     && situation.is_form_unchanged
                     && !timeline.is_in_the_past() =>
             {

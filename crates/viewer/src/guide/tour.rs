@@ -4,7 +4,7 @@
 //! The tour only chooses the next action. The store decides what follows, and the usual captions explain it.
 
 use ringside_lab::NodeId;
-use ringside_lab::story::View;
+use ringside_lab::story::Picture;
 use ringside_lab::timeline::Timeline;
 use ringside_language::{Label, label, text};
 
@@ -90,7 +90,7 @@ impl TourStep {
     }
 
     /// Returns the view that shows the last step of the first five minutes. The tour's parts leave the view alone.
-    pub(super) fn view(self) -> Option<View> {
+    pub(super) fn view(self) -> Option<Picture> {
         let last = self.steps_done.checked_sub(1).filter(|_| self.part.is_none())?;
         Some(STEPS[last].view)
     }
@@ -122,7 +122,7 @@ impl Guide {
     }
 
     /// Returns the view of the step at which the first five minutes stand, if they lead the user.
-    pub(crate) fn view_of_step(&self) -> Option<View> {
+    pub(crate) fn view_of_step(&self) -> Option<Picture> {
         match self.state {
             State::Tour { step, .. } => step.view(),
             _ => None,

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use ringside_lab::story::Picture;
 use ringside_lab::{Command, NodeId, Scenario, ScenarioError};
 use ringside_teaching::lesson::Guess;
 use ringside_teaching::ordering::Consistency;
@@ -92,7 +93,7 @@ pub enum ExampleMessage {
     /// Opens the editor with the user's draft, or with the first starter example if there is no draft.
     Open,
     /// Opens the text of an address, in the view that the address names.
-    OpenLinkedText(String, Option<crate::state::view::ViewKind>),
+    OpenLinkedText(String, Option<Picture>),
     /// Opens the text of a file, given the file's name and its text.
     OpenFile(String, String),
     /// Replaces the text with the starter at this index.

@@ -31,7 +31,7 @@ use std::convert::Infallible;
 use ringside_lab::frame::{LogFilter, NodeGroup};
 use ringside_lab::guarantees::{Invariant, Violation};
 use ringside_lab::slo::Timescale;
-use ringside_lab::story::Percentile;
+use ringside_lab::story::{Percentile, Picture};
 use ringside_lab::timeline::{Column, Mark};
 use ringside_lab::{Command, Duration, Instant, MessageId, NodeId, Person, RequestId};
 use ringside_planning::compare::Situation;
@@ -43,7 +43,7 @@ use crate::state::disclosures::{Disclosure, MechanismGroup};
 use crate::state::group_action::GroupAction;
 use crate::state::key_settings::KeySettings;
 use crate::state::layout::{
-    ChartSpan, CompareTable, Dialog, ReviewPage, SettingsGroup, SidePanel, StalenessChart, TabStyle,
+    ChartSpan, CompareTable, Dialog, ReviewPage, SettingsGroup, SidePanel, TabStyle,
 };
 use crate::state::mechanism::Mechanism;
 use crate::state::notice::Notice;
@@ -52,7 +52,7 @@ use crate::state::request_form::Verb;
 use crate::state::speed::SpeedChoice;
 use crate::state::storage::StorageKey;
 use crate::state::theme::Theme;
-use crate::state::view::{RingPictureKind, ViewKind};
+use crate::state::view::ViewKind;
 use crate::worker::WorkerKind;
 
 /// An input to the viewer.
@@ -361,8 +361,8 @@ pub enum SelectionMessage {
 pub enum LayoutMessage {
     /// Opens a view.
     ShowView(ViewKind),
-    /// Opens one of the ring's pictures.
-    ShowRing(RingPictureKind),
+    /// Opens a picture, with its view.
+    ShowPicture(Picture),
     /// Replaces the open panel with this panel, or closes the open panel for `None`.
     ShowPanel(Option<SidePanel>),
     /// Opens Settings with one group unfolded, or with none.
@@ -393,8 +393,6 @@ pub enum LayoutMessage {
     SetTimescale(Timescale),
     /// Chooses the point at which the staleness curve shows its exact value, in milliseconds after a write.
     SetCurveTime(f64),
-    /// Chooses the chart of the Staleness view.
-    ShowChart(StalenessChart),
     /// Chooses whether "Over time" shows the whole run, or the last minute.
     SetChartSpan(ChartSpan),
     /// Chooses the percentile of Waiting in "Over time".

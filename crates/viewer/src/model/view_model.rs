@@ -299,7 +299,7 @@ impl ViewModel {
     /// counts, and so has "All keys", which on Stage is enough.
     pub fn stale_count(&self) -> Option<&str> {
         let place = ViewKind::ALL.iter().position(|view| *view == ViewKind::Staleness)?;
-        let is_in_picture = self.layout.view == ViewKind::Staleness
+        let is_in_picture = self.layout.view() == ViewKind::Staleness
             || (self.presentation == DisplayMode::Stage && self.layout.shows_all_keys());
         Some(&self.snapshot.tiles.get(place).filter(|_| !is_in_picture)?.line)
     }
@@ -309,7 +309,7 @@ impl ViewModel {
         if self.guide.lesson().is_some() || self.layout.disclosures.is_open(Disclosure::Controls) {
             None
         } else if is_opening_scenario(&self.scenario)
-            && self.layout.view == ViewKind::Ring
+            && self.layout.view() == ViewKind::Ring
             && self.snapshot.lecture.is_none()
         {
             Some(FoldedControls::AllButBasics)

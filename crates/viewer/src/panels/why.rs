@@ -5,12 +5,12 @@ use std::rc::Rc;
 use ringside_lab::RequestId;
 use ringside_lab::frame::OperationFrame;
 use ringside_lab::panels::why::Explanation;
+use ringside_lab::story::Picture;
 use ringside_lab::timeline::{Mark, MarkKind, Timeline};
 
 use crate::model::{Feature, Snapshot};
 use crate::session::{Change, Session};
 use crate::state::layout::{BeforeWhy, SidePanel};
-use crate::state::view::ViewKind;
 
 /// The contents of the card "Why?".
 #[derive(Debug, PartialEq)]
@@ -43,14 +43,14 @@ impl Feature for Explanations {
     fn handle(&mut self, session: &mut Session, request: RequestId) {
         session.complete_seek();
         let before = session.layout.before_why.unwrap_or(BeforeWhy {
-            view: session.layout.view,
+            picture: session.layout.picture(),
             was_following: session.selection.is_following,
         });
         if session.select_operation(request).is_none() {
             return session.report_forgotten_operation();
         }
         session.set_playing(false);
-        session.set_view(ViewKind::Messages);
+        session.set_picture(Picture::Messages);
         session.show_panel(Some(SidePanel::Why));
         session.layout.before_why = Some(before);
     }

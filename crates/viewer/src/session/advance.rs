@@ -463,11 +463,11 @@ impl Session {
 
     /// Whether the open view would show messages, but hides them because they are too fast.
     pub(crate) const fn are_messages_too_fast(&self) -> bool {
-        self.is_too_fast_to_watch() && matches!(self.layout.view, ViewKind::Ring)
+        self.is_too_fast_to_watch() && matches!(self.layout.view(), ViewKind::Ring)
     }
 
     const fn view_pace(&self) -> ViewPace {
-        if self.layout.shows_one_write() { ViewPace::Key } else { self.layout.view.spec().pace }
+        if self.layout.shows_one_write() { ViewPace::Key } else { self.layout.view().spec().pace }
     }
 
     /// Whether the automatic pace simply means real time in the open view.

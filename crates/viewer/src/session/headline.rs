@@ -1,11 +1,11 @@
 //! How long the outcome of an action stays in the caption, beside the open view's own finding.
 
+use ringside_lab::story::Picture;
 use ringside_lab::views::ring::{Repair, RingFrame, Topic};
 use ringside_lab::{Instant, Lab};
 
 use super::Session;
-use crate::state::layout::{Layout, StalenessChart};
-use crate::state::view::{RingPictureKind, ViewKind};
+use crate::state::layout::Layout;
 
 /// The real time for which an outcome leads in a view that covers the cluster, in milliseconds.
 const LEAD_MS: f64 = 4_000.0;
@@ -19,14 +19,6 @@ struct Outcome {
     repair: Option<Repair>,
 }
 
-/// What tells one picture from another.
-#[derive(Clone, Copy, PartialEq)]
-struct Picture {
-    view: ViewKind,
-    chart: StalenessChart,
-    ring: RingPictureKind,
-}
-
 /// The latest outcome, and where and when it was first shown.
 #[derive(Default)]
 pub(super) struct Headline {
@@ -36,12 +28,6 @@ pub(super) struct Headline {
     since_ms: f64,
     /// The picture to which the user has returned, with the number of commands then. No outcome is news until either changes.
     returned_to: Option<(Picture, usize)>,
-}
-
-impl From<&Layout> for Picture {
-    fn from(layout: &Layout) -> Self {
-        Self { view: layout.view, chart: layout.staleness_chart, ring: layout.ring_picture }
-    }
 }
 
 /// Whether an outcome leads the caption.
@@ -58,8 +44,7 @@ pub(super) enum Lead {
 impl Session {
     /// Lets the open view's own finding lead, because the user has come back to it from a single case.
     pub(crate) fn return_to_finding(&mut self) {
-        self.headline.returned_to =
-            Some((Picture::from(&self.layout), self.lab().commands().len()));
+        self.headline.returned_to = Some((self.layout.picture(), self.lab().commands().len()));
     }
 }
 
@@ -78,7 +63,7 @@ impl Headline {
             at: ring.action_at.filter(|_| !is_waiting),
             repair: if let Topic::Repair(repair) = ring.topic { Some(repair) } else { None },
         });
-        let picture = Picture::from(layout);
+        let picture = layout.picture();
         self.returned_to.take_if(|returned_to| *returned_to != (picture, lab.commands().len()));
         if outcome != self.outcome {
             self.outcome = outcome;

@@ -3,6 +3,7 @@
 //! A `Chunk` is a piece of the app's code that is downloaded on demand. A `Disclosure` is a collapsible section. A
 //! *family* is a group of network messages, such as gossip. *Stage* is the display mode for projectors.
 
+use ringside_lab::story::Picture;
 use ringside_lab::views::ring::ranges::last_member_change;
 
 use super::Session;
@@ -10,22 +11,20 @@ use crate::chunk::Chunk;
 use crate::message::LayoutMessage;
 use crate::state::disclosures::Disclosure;
 use crate::state::embedding::Embedding;
-use crate::state::layout::{
-    ChartChooser, CompareTable, DisplayMode, SettingsGroup, SidePanel, StalenessChart,
-};
+use crate::state::layout::{ChartChooser, CompareTable, DisplayMode, SettingsGroup, SidePanel};
 use crate::state::open_panel::OpenPanel;
 use crate::state::place::Step;
 use crate::state::storage::StorageKey;
-use crate::state::view::{RingPictureKind, ViewKind};
+use crate::state::view::ViewKind;
 
 impl Session {
     pub(super) fn handle_layout(&mut self, message: LayoutMessage) {
-        if matches!(message, LayoutMessage::ShowView(_) | LayoutMessage::ShowChart(_)) {
+        if matches!(message, LayoutMessage::ShowView(_) | LayoutMessage::ShowPicture(_)) {
             self.dismiss_result();
         }
         match message {
-            LayoutMessage::ShowView(view) => self.show_picture(view, self.layout.ring_picture),
-            LayoutMessage::ShowRing(picture) => self.show_picture(ViewKind::Ring, picture),
+            LayoutMessage::ShowView(view) => self.show_picture(self.layout.picture_of(view)),
+            LayoutMessage::ShowPicture(picture) => self.choose_picture(picture),
             // The script gives the plot away, so the class sees it only among all controls.
             LayoutMessage::ShowPanel(Some(SidePanel::Script)) => {
                 self.layout.shows_all_controls = self.layout.is_stage_on;
@@ -63,22 +62,30 @@ impl Session {
             }
             LayoutMessage::SetTimescale(timescale) => self.layout.timescale = timescale,
             LayoutMessage::SetCurveTime(time_ms) => self.layout.selected_curve_time_ms = time_ms,
-            LayoutMessage::ShowChart(chart) => self.layout.show_chart(chart, ChartChooser::User),
             LayoutMessage::ShowReviewPage(page) => self.layout.review_page = page,
             LayoutMessage::SetChartSpan(span) => self.layout.chart_span = span,
             LayoutMessage::SetPercentile(percentile) => self.layout.percentile = Some(percentile),
         }
     }
 
-    /// Opens a view that the user has chosen, and stores the choice for the next visit. If the guide is in control,
-    /// it waits.
-    pub(crate) fn show_view(&mut self, view: ViewKind) {
-        self.show_picture(view, self.ring_picture_after(view));
+    fn choose_picture(&mut self, picture: Picture) {
+        if ViewKind::of(picture) == ViewKind::Staleness {
+            self.layout.choose_chart(picture, ChartChooser::User);
+        }
+        if !self.guide.is_in_incident() {
+            self.show_picture(picture);
+        }
     }
 
-    /// Like [`Self::show_view`], but also chooses the ring's picture.
-    pub(super) fn show_picture(&mut self, view: ViewKind, ring_picture: RingPictureKind) {
-        if self.is_other_picture(view, ring_picture) && self.guide.is_in_control() {
+    /// Like [`Self::show_picture`], with the view's usual picture.
+    pub(crate) fn show_view(&mut self, view: ViewKind) {
+        self.show_picture(self.usual_picture(view));
+    }
+
+    /// Opens a picture that the user has chosen, and stores the choice for the next visit. If the guide is in control,
+    /// it waits.
+    pub(super) fn show_picture(&mut self, picture: Picture) {
+        if picture != self.layout.picture() && self.guide.is_in_control() {
             if self.guide.pauses_in_other_views() {
                 self.interrupt_guide();
             } else {
@@ -86,52 +93,37 @@ impl Session {
                 self.suspend_guide();
             }
         }
-        self.set_picture(view, ring_picture);
+        self.set_picture(picture);
+        let view = ViewKind::of(picture);
         self.layout.chosen_view = view;
-        // The next visit has no traffic, so it does not open "All keys".
-        let name = if self.layout.shows_ranges() { ring_picture.name() } else { view.name() };
+        // The next visit has no traffic, on which "All keys" and the choice of a chart depend.
+        let name = if picture == Picture::Ranges { picture.name() } else { view.name() };
         self.save_in_browser(StorageKey::View, name);
     }
 
-    /// Opens a view without storing it as the user's choice. Closes any panel that belongs to the previous view.
-    pub(crate) fn set_view(&mut self, view: ViewKind) {
-        // "Why?" opens Messages, and then returns to the ring as it was.
-        let is_ring = view == ViewKind::Ring;
-        self.set_picture(
-            view,
-            if is_ring { RingPictureKind::OneKey } else { self.layout.ring_picture },
-        );
+    /// Returns the picture in which the app opens a view by itself: the ring shows one key, and Staleness its last chart.
+    pub(crate) fn usual_picture(&self, view: ViewKind) -> Picture {
+        if view == ViewKind::Ring { Picture::OneKey } else { self.layout.picture_of(view) }
     }
 
-    /// Returns the ring's picture once the app has opened a view. A look at another view returns to "All keys".
-    fn ring_picture_after(&self, view: ViewKind) -> RingPictureKind {
-        match self.layout.ring_picture {
-            RingPictureKind::AllKeys if view != ViewKind::Ring => RingPictureKind::AllKeys,
-            _ => RingPictureKind::OneKey,
-        }
-    }
-
-    /// Like [`Self::set_view`], but also chooses the ring's picture.
-    pub(crate) fn set_picture(&mut self, view: ViewKind, ring_picture: RingPictureKind) {
+    /// Opens a picture without storing it as the user's choice. Closes any panel that belongs to the previous picture.
+    pub(crate) fn set_picture(&mut self, picture: Picture) {
         if let Some(before_why) = &mut self.layout.before_why {
-            before_why.view = view;
+            before_why.picture = picture;
         }
-        let is_panel_about_view = matches!(
-            self.layout.panel,
-            Some(SidePanel::Details | SidePanel::Measurements | SidePanel::Why)
-        );
-        if self.is_other_picture(view, ring_picture) && is_panel_about_view {
-            self.show_panel(None);
+        let is_other_view = ViewKind::of(picture) != self.layout.view();
+        // The charts share their panel.
+        if is_other_view || (picture != self.layout.picture() && !self.layout.shows_charts()) {
+            if matches!(
+                self.layout.panel,
+                Some(SidePanel::Details | SidePanel::Measurements | SidePanel::Why)
+            ) {
+                self.show_panel(None);
+            }
+            self.selection.is_key_marked = false;
         }
-        self.selection.is_key_marked &= !self.is_other_picture(view, ring_picture);
-        self.selection.menu.take_if(|_| view != self.layout.view);
-        self.layout.view = view;
-        self.layout.ring_picture = ring_picture;
-    }
-
-    fn is_other_picture(&self, view: ViewKind, ring_picture: RingPictureKind) -> bool {
-        view != self.layout.view
-            || (view == ViewKind::Ring && ring_picture != self.layout.ring_picture)
+        self.selection.menu.take_if(|_| is_other_view);
+        self.layout.open(picture);
     }
 
     /// Whether the details of the open view are shown.
@@ -147,7 +139,7 @@ impl Session {
             self.selection.is_following = before_why.was_following;
             // The Details panel belongs to the Messages view, so that view stays open for it.
             if panel != Some(SidePanel::Details) {
-                self.layout.view = before_why.view;
+                self.layout.open(before_why.picture);
             }
         }
         self.layout.panel = panel;
@@ -244,7 +236,7 @@ impl Session {
             matches!(self.guide.awaited_step(), Some(Step::Example(_))).then_some(Chunk::Example),
         );
         if !layout.shows_ring() {
-            chunks.push(Chunk::View(layout.view));
+            chunks.push(Chunk::View(layout.view()));
         }
         chunks.extend(layout.shows_ranges().then_some(Chunk::Ranges));
         chunks.extend(layout.shows_all_keys().then_some(Chunk::AllKeys));
@@ -280,16 +272,15 @@ impl Session {
 
     /// Whether Compare is open, and shows its measured table.
     pub(crate) fn shows_measured_table(&self) -> bool {
-        self.layout.view == ViewKind::Compare
+        self.layout.view() == ViewKind::Compare
             && self.guide.compare_table(self.layout.compare_table) == CompareTable::Measured
     }
 
     /// Whether the open view or panel shows the detailed measurements of staleness.
     pub(crate) fn shows_measurements(&self) -> bool {
-        match (self.layout.view, self.layout.panel) {
-            (ViewKind::Compare, _) => !self.shows_measured_table(),
-            (_, Some(SidePanel::Measurements)) => true,
-            (ViewKind::Staleness, _) => self.layout.staleness_chart == StalenessChart::AfterWrite,
+        match (self.layout.picture(), self.layout.panel) {
+            (Picture::Compare, _) => !self.shows_measured_table(),
+            (Picture::AfterWrite, _) | (_, Some(SidePanel::Measurements)) => true,
             _ => false,
         }
     }

@@ -77,6 +77,7 @@ use crate::state::request_form::Form;
 use crate::state::selection::Selection;
 use crate::state::speed::SpeedChoice;
 use crate::state::storage::StorageKey;
+use crate::state::view::ViewKind;
 use crate::views::twins::spec::CompareWith;
 use advance::Pacing;
 use shown::LastShown;
@@ -250,6 +251,8 @@ impl Session {
             | Message::DrawPartition(..)
             | Message::Layout(LayoutMessage::ShowView(_))
                 if self.guide.is_asking() => {}
+            Message::Layout(LayoutMessage::ShowPicture(picture))
+                if self.guide.is_asking() && ViewKind::of(picture) != self.layout.view() => {}
             Message::Command(command)
                 if self.guide.is_lesson_shown() || self.guide.is_in_incident() =>
             {

@@ -7,6 +7,7 @@ use ringside_lab::pace::next_change_before_rest;
 use ringside_lab::present::{present_traffic, usual_traffic};
 use ringside_lab::scenario::{Distribution, LatencyModel, Service, Workload};
 use ringside_lab::settings::Order;
+use ringside_lab::story::Picture;
 use ringside_lab::timeline::Among;
 use ringside_lab::views::ring::{RingFrame, Topic};
 use ringside_lab::{Command, Duration, Endpoint, Lab, NodeId, Operation, Person};
@@ -16,12 +17,12 @@ use super::Session;
 use super::advance::has_reads;
 use crate::message::{LectureMessage, LessonMessage, PuzzleMessage, RunMessage};
 use crate::state::embedding::Embedding;
-use crate::state::layout::{ChartChooser, SettingsGroup, SidePanel, StalenessChart};
+use crate::state::layout::{ChartChooser, SettingsGroup, SidePanel};
 use crate::state::offer::Offer;
 use crate::state::proposals::merge_values;
 use crate::state::request_form::{RequestForm, Verb};
 use crate::state::tokens::TokenChoice;
-use crate::state::view::{RingPictureKind, ViewKind};
+use crate::state::view::ViewKind;
 use crate::views::cases::spec::CaseMessage;
 use crate::views::merkle::spec::MerkleMessage;
 use crate::views::versions::spec::VersionsMessage;
@@ -35,7 +36,7 @@ impl Session {
         if !self.may_offer() {
             return Vec::new();
         }
-        if self.layout.view == ViewKind::Staleness && !has_reads(self.lab().workload()) {
+        if self.layout.view() == ViewKind::Staleness && !has_reads(self.lab().workload()) {
             let start =
                 if self.lab().workload().on { Offer::StartReads } else { Offer::StartTraffic };
             return vec![start, Offer::Measure];
@@ -50,7 +51,7 @@ impl Session {
             let rewind = Offer::RewindWithW(write.counted_votes.len() as u16);
             return vec![rewind, Offer::Heal];
         }
-        if self.layout.view != ViewKind::Ring {
+        if self.layout.view() != ViewKind::Ring {
             return Vec::new();
         }
         // A sloppy quorum uses fallbacks only once the nodes suspect the failed node, so offer to skip to that time.
@@ -163,7 +164,7 @@ impl Session {
             Offer::ChangeW(_, w) => self.set_r_and_w(quorum.r(), w),
             Offer::UseMajorities(size) => self.set_r_and_w(size, size),
             Offer::Use(choice) => _ = self.execute_user_command(choice.command()),
-            Offer::WatchLive | Offer::ShowOverTime => self.watch_live(StalenessChart::OverTime),
+            Offer::WatchLive | Offer::ShowOverTime => self.watch_live(Picture::OverTime),
             Offer::ChangeSlos => self.show_settings(Some(SettingsGroup::Slos)),
             Offer::BackToOwnRun => self.post(RunMessage::BackToOwnRun),
             Offer::RewindWithW(w) => self.repeat_with_w(w),
@@ -172,7 +173,7 @@ impl Session {
             Offer::WriteThrough(node) => self.send_offered_write(Some(node)),
             Offer::Read => self.send_request(Verb::Get, None),
             Offer::ReadFrom(node) => self.send_request(Verb::Get, Some(node)),
-            Offer::Merge if self.layout.view == ViewKind::Versions => {
+            Offer::Merge if self.layout.view() == ViewKind::Versions => {
                 self.post(VersionsMessage::Merge);
             }
             Offer::Merge => self.merge_read_siblings(),
@@ -194,11 +195,11 @@ impl Session {
             Offer::MakeKeyHot | Offer::RaiseRate | Offer::LimitNodes => self.change_load(offer),
             Offer::StartTraffic => self.switch_traffic(true),
             Offer::StartReads => self.set_traffic(Workload { on: true, ..usual_traffic() }),
-            Offer::ShowNodes => self.layout.show_chart(StalenessChart::Nodes, ChartChooser::User),
+            Offer::ShowNodes => self.layout.choose_chart(Picture::Nodes, ChartChooser::User),
             Offer::Show(kind) => self.post(CaseMessage::Show(kind, Among::All)),
             Offer::ShowLatestRequest => self.post(CaseMessage::ShowLatestRequest),
             Offer::ShareKeys => self.post(CaseMessage::ShareKeys),
-            Offer::ShowWindows => self.watch_live(StalenessChart::AfterWrite),
+            Offer::ShowWindows => self.watch_live(Picture::AfterWrite),
             Offer::ContinueStep => self.set_playing(true),
             Offer::PlayOn => self.play_without_script(),
             Offer::Back(_) => self.post(CaseMessage::Back),
@@ -207,9 +208,9 @@ impl Session {
             Offer::ShowTrees => self.show_merkle_trees(),
             Offer::SkipToSuspicion => self.skip_to_suspicion(),
             Offer::SkipAhead => self.skip_ahead(),
-            Offer::CompareClocks => self.set_view(ViewKind::Versions),
-            Offer::ShowRanges => self.set_picture(ViewKind::Ring, RingPictureKind::Ranges),
-            Offer::ShowAllKeys => self.set_picture(ViewKind::Ring, RingPictureKind::AllKeys),
+            Offer::CompareClocks => self.set_picture(Picture::Versions),
+            Offer::ShowRanges => self.set_picture(Picture::Ranges),
+            Offer::ShowAllKeys => self.set_picture(Picture::AllKeys),
             Offer::ShowAlert => self.show_runbook(),
             Offer::WatchAgain => self.watch_again(),
             Offer::TourPart(part) => self.post(RunMessage::OpenTour(part)),
@@ -251,7 +252,7 @@ impl Session {
     }
 
     fn show_runbook(&mut self) {
-        self.layout.show_chart(StalenessChart::Slos, ChartChooser::User);
+        self.layout.choose_chart(Picture::Slos, ChartChooser::User);
         self.show_panel(Some(SidePanel::Measurements));
     }
 
@@ -265,8 +266,8 @@ impl Session {
         self.send_form(&form, Verb::Put);
     }
 
-    fn watch_live(&mut self, chart: StalenessChart) {
-        self.layout.show_chart(chart, ChartChooser::Name);
+    fn watch_live(&mut self, chart: Picture) {
+        self.layout.choose_chart(chart, ChartChooser::Name);
         self.show_view(ViewKind::Staleness);
         if !present_traffic(self.lab()).on {
             self.switch_traffic(true);

@@ -1,12 +1,13 @@
 //! The opening: the scripted write and read of a first visit.
 
 use ringside_lab::frame::planned_request_numbers;
+use ringside_lab::story::Picture;
 use ringside_lab::story::opening::{self, OpeningStage, PROPOSED_VALUES, SHOWN_FROM};
 use ringside_lab::{ClientId, Command, Instant};
 
 use super::{Playback, Session};
 use crate::guide::{Event, Pacer};
-use crate::state::view::{RingPictureKind, ViewKind};
+use crate::state::view::ViewKind;
 
 impl Session {
     /// Shows the run of a first visit once its first value is on all replicas. That value was written before anybody
@@ -32,7 +33,7 @@ impl Session {
 
     /// Shows the ring, which the opening explains. The stored view stays for the addresses that name no view.
     pub(crate) fn show_ring_for_opening(&mut self) {
-        self.set_view(ViewKind::Ring);
+        self.set_picture(Picture::OneKey);
         self.layout.chosen_view = ViewKind::Ring;
     }
 
@@ -50,7 +51,7 @@ impl Session {
     pub(crate) fn introduced(&self) -> Option<OpeningStage> {
         let is_untouched = self.is_untouched_demo()
             && self.selection.key == opening::KEY
-            && self.layout.ring_picture == RingPictureKind::OneKey;
+            && self.layout.picture_of(ViewKind::Ring) == Picture::OneKey;
         self.guide.opening_stage(&self.run.timeline).filter(|_| is_untouched)
     }
 

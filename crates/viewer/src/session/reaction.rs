@@ -1,13 +1,13 @@
 //! How the screen and the pace follow a command, whether the user gives it or a lecture has recorded it.
 
 use ringside_lab::frame::planned_request_numbers;
+use ringside_lab::story::Picture;
 use ringside_lab::views::merkle::exchanges;
 use ringside_lab::{Command, CommandError, NodeId, Operation, RequestId};
 
 use super::Session;
 use super::remarks::hint_count;
 use crate::state::motion::Motion;
-use crate::state::view::ViewKind;
 
 /// What has to be noted before a command, in order to react to it afterwards.
 pub(super) struct Reaction {
@@ -51,7 +51,7 @@ impl Session {
         }
         if request.is_some() {
             if self.layout.shows_ranges() && self.hides_key() && !self.guide.is_narrating() {
-                self.set_view(ViewKind::Ring);
+                self.set_picture(Picture::OneKey);
             }
             self.select_own_operation();
             // Keep this request selected. Otherwise the caption would switch to the next scheduled request.

@@ -140,7 +140,7 @@ impl Session {
         // A story can override the user's view and speed. Restore them.
         let choices_before_story = self.guide.leave_run(run.scenario == self.run.scenario);
         if choices_before_story.restores_view {
-            self.set_view(self.layout.chosen_view);
+            self.set_picture(self.usual_picture(self.layout.chosen_view));
         }
         self.speed = choices_before_story.speed.unwrap_or(self.speed);
         self.dragged_partition_line = None;

@@ -1,5 +1,6 @@
 //! What each keyboard shortcut does.
 
+use ringside_lab::story::Picture;
 use ringside_lab::{Command, Instant};
 use ringside_language::text;
 
@@ -7,11 +8,11 @@ use super::{Cause, Session};
 use crate::message::{LayoutMessage, PuzzleMessage, Shortcut, TimeMessage};
 use crate::state::layout::{Dialog, SettingsGroup, SidePanel};
 use crate::state::notice::Notice;
-use crate::state::view::{RingPictureKind, ViewKind};
+use crate::state::view::ViewKind;
 
 impl Session {
     pub(super) fn handle_shortcut(&mut self, shortcut: Shortcut) {
-        let view = self.layout.view;
+        let view = self.layout.view();
         match shortcut {
             Shortcut::Help => self.layout.dialog = Some(Dialog::Help),
             Shortcut::DeselectNodes if self.guide.is_in_puzzle() => {
@@ -42,9 +43,7 @@ impl Session {
             }
             Shortcut::ToggleRanges => {
                 let is_shown = self.layout.shows_ranges();
-                let picture =
-                    if is_shown { RingPictureKind::OneKey } else { RingPictureKind::Ranges };
-                self.show_picture(ViewKind::Ring, picture);
+                self.show_picture(if is_shown { Picture::OneKey } else { Picture::Ranges });
             }
             Shortcut::SendRequest(verb) => self.send_request(verb, None),
             Shortcut::Partition => self.partition_selected_or_default(),

@@ -124,7 +124,7 @@ impl Session {
     /// Names an SLO whose harm goes on, and counts the other alerts, for a link to them. In another view, without traffic, beside a story,
     /// or on Stage, an alert would only distract.
     pub(crate) fn alert(&self) -> Option<String> {
-        if self.layout.view != ViewKind::Staleness
+        if self.layout.view() != ViewKind::Staleness
             || !self.lab().workload().on
             || self.shows_alerts()
             || self.presentation() == DisplayMode::Stage
@@ -271,7 +271,7 @@ impl Session {
         }
         // To a class, the still dots of background messages look like dirt on the screen.
         let is_still = !self.is_playing() && self.is_projected();
-        if self.layout.shows_ranges() || (is_still && self.layout.view != ViewKind::Gossip) {
+        if self.layout.shows_ranges() || (is_still && self.layout.view() != ViewKind::Gossip) {
             messages.retain(|message| message.contents.is_some());
         }
         let are_all_dots = self.layout.shows_all_keys() && !self.are_messages_too_fast();

@@ -25,10 +25,10 @@ impl Session {
         let form = self.request_form();
         let stored_progress = self.environment.storage.get(StorageKey::Course);
         let is_view_shown =
-            self.layout.shows_ring() || self.chunks.is_installed(Chunk::View(self.layout.view));
+            self.layout.shows_ring() || self.chunks.is_installed(Chunk::View(self.layout.view()));
         self.guide.offers(&Situation {
             timeline: &self.run.timeline,
-            view: self.layout.view,
+            view: self.layout.view(),
             shows_ranges: self.layout.shows_ranges(),
             is_answer_stale: ring.answer.as_ref().is_some_and(|answer| answer.is_warning),
             is_form_unchanged: form.key == opening::KEY
@@ -100,7 +100,7 @@ impl Session {
     /// Opens the view that shows the present step of the first five minutes.
     pub(super) fn show_view_of_step(&mut self) {
         if let Some(view) = self.guide.view_of_step() {
-            self.set_story_view(view);
+            self.set_story_picture(view);
         }
     }
 

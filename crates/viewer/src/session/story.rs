@@ -2,13 +2,14 @@
 
 use std::rc::Rc;
 
-use ringside_lab::story::{RingDetail, TimedStep, View};
+use ringside_lab::story::{Picture, RingDetail, TimedStep};
 use ringside_lab::{ClientId, Duration, RequestId};
 
 use super::{FollowUp, Goal, Playback, Session};
 use crate::guide::{Phase, PreparedStory, StoryState};
-use crate::state::layout::{ChartChooser, ChartSpan, StalenessChart};
+use crate::state::layout::{ChartChooser, ChartSpan};
 use crate::state::motion::Motion;
+use crate::state::view::ViewKind;
 
 /// A selected operation normally stays on screen in later steps of the story. While a workload runs, the operation is
 /// replaced once it is this old, in virtual time.
@@ -66,7 +67,7 @@ impl Session {
             .unzip();
         self.close_why_card();
         if let Some(story_view) = timed_step.view {
-            self.set_story_view(story_view);
+            self.set_story_picture(story_view);
         }
         let steps_so_far = prepared_story.timed_story.steps[..=index].iter();
         let percentile = steps_so_far.rev().find_map(|step| step.definition.look.percentile);
@@ -118,27 +119,25 @@ impl Session {
         }
     }
 
-    /// Opens the view, and the chart, that a story or a lesson names.
-    pub(crate) fn set_story_view(&mut self, story_view: View) {
-        if self.layout.view != story_view.into() {
+    /// Opens the picture that a story or a lesson names. The other views forget their pictures.
+    pub(crate) fn set_story_picture(&mut self, picture: Picture) {
+        if self.layout.view() != ViewKind::of(picture) {
             self.end_motion();
         }
-        self.set_picture(story_view.into(), story_view.into());
+        self.set_picture(picture);
         self.layout.chart_span = if self.run.scenario.duration > LONG_STORY {
             ChartSpan::WholeRun
         } else {
             ChartSpan::LastMinute
         };
-        let is_chart = self.layout.shows_charts();
-        self.layout.chart_chooser =
-            if is_chart { ChartChooser::Name } else { ChartChooser::Traffic };
-        self.layout.staleness_chart = match story_view {
-            View::OneWrite => StalenessChart::OneWrite,
-            View::Staleness => StalenessChart::AfterWrite,
-            View::Slos => StalenessChart::Slos,
-            View::Nodes => StalenessChart::Nodes,
-            _ => StalenessChart::OverTime,
-        };
+        if self.layout.shows_charts() {
+            self.layout.chart_chooser = ChartChooser::Name;
+        } else {
+            self.layout.choose_chart(Picture::OverTime, ChartChooser::Traffic);
+        }
+        if !self.layout.shows_ring() {
+            self.layout.choose_for_its_view(Picture::OneKey);
+        }
     }
 
     /// Chooses the operation to show in a step that names none, and returns it with its key.

@@ -2,6 +2,7 @@
 
 use ringside_lab::present::{coordinators_under_traffic, filling_traffic, present_traffic};
 use ringside_lab::scenario::Workload;
+use ringside_lab::story::Picture;
 use ringside_lab::views::ring::key_count;
 use ringside_lab::{Command, CoordinatorChoice, Duration, EntryKind, NodeId};
 use ringside_language::{count, text};
@@ -9,7 +10,7 @@ use ringside_sorted::SortedSet;
 
 use super::Session;
 use crate::state::mechanism::Mechanism;
-use crate::state::view::RingPictureKind;
+use crate::state::view::ViewKind;
 
 /// The number of keys that a cluster is given before a join, if it has fewer.
 const KEYS_FOR_A_JOIN: u64 = 7;
@@ -60,8 +61,8 @@ impl Session {
             self.set_playing(true);
             // A lesson chooses its own pictures, except while the student practises with nothing hidden.
             let is_free = !self.guide.is_lesson_shown() && self.selection.hidden.is_empty();
-            if self.layout.ring_picture == RingPictureKind::OneKey && is_free {
-                self.layout.ring_picture = RingPictureKind::AllKeys;
+            if self.layout.picture_of(ViewKind::Ring) == Picture::OneKey && is_free {
+                self.layout.choose_for_its_view(Picture::AllKeys);
             }
         }
         if is_switched && on && choice.is_some() {

@@ -6,6 +6,7 @@
 
 use ringside_lab::frame::last_user_request;
 use ringside_lab::guarantees::{Invariant, Violation};
+use ringside_lab::story::Picture;
 use ringside_lab::timeline::{Column, Drawn, DrawnMessages, Mark, MarkKind};
 use ringside_lab::views::ring::repair_task;
 use ringside_lab::{Duration, Instant};
@@ -14,7 +15,7 @@ use ringside_language::text;
 use super::{EntryKind, FollowUp, Goal, Playback, Replay, SavedBranches, Session};
 use crate::guide::Event;
 use crate::message::{RunMessage, TimeMessage};
-use crate::state::layout::{ChartSpan, SidePanel, StalenessChart};
+use crate::state::layout::{ChartSpan, SidePanel};
 use crate::state::speed::SpeedChoice;
 use crate::state::storage::StorageKey;
 use crate::state::view::{StepStops, ViewKind};
@@ -150,7 +151,7 @@ impl Session {
         let layout = &self.layout;
         let has_one_key =
             (layout.shows_ring() && !layout.shows_all_keys()) || layout.shows_one_write();
-        let (is_of_one_key, messages) = match layout.view.spec().stops {
+        let (is_of_one_key, messages) = match layout.view().spec().stops {
             StepStops::OneKey(messages) => (true, messages),
             StepStops::Cluster(messages) => (false, messages),
             StepStops::ByPicture if has_one_key => (true, DrawnMessages::OfRequests),
@@ -171,7 +172,7 @@ impl Session {
     pub(super) fn shows_alerts(&self) -> bool {
         let layout = &self.layout;
 
-        layout.view == ViewKind::Staleness && layout.staleness_chart == StalenessChart::Slos
+        layout.picture() == Picture::Slos
     }
 
     /// Seeks to the next or the previous mark, and selects its operation.

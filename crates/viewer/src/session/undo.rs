@@ -202,7 +202,7 @@ impl Session {
             return self.guide.handle(Event::OwnRun);
         };
         if !place.is_away {
-            self.set_picture(state.view.view.unwrap_or_default(), state.view.ring_picture);
+            self.set_picture(state.view.picture.unwrap_or_default());
             self.apply_view(&state.view);
         }
         let is_tour = matches!(place.step, Step::Tour(_));

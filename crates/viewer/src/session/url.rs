@@ -8,6 +8,7 @@
 
 use ringside_lab::Instant;
 use ringside_lab::slo::Timescale;
+use ringside_lab::story::Picture;
 
 use super::Session;
 use crate::effect::{Effect, HistoryEffect, Timer};
@@ -97,9 +98,8 @@ impl Session {
             scenario: None,
             text: None,
             student: None,
-            view: Some(self.layout.view),
-            ring_picture: self.layout.ring_picture,
-            chart: (self.layout.view == ViewKind::Staleness).then_some(self.layout.staleness_chart),
+            picture: Some(self.layout.picture()),
+            names_no_chart: false,
             span: Some(self.layout.chart_span).filter(|span| *span == ChartSpan::WholeRun),
             percentile: self.layout.percentile,
             survival: self.shows_measured_table().then_some(self.layout.survival),
@@ -121,7 +121,7 @@ impl Session {
                 Some(CompareWith::Setting(setting)) => Some(setting),
                 // The other choices compare with a separate run, which a URL cannot hold.
                 Some(CompareWith::Run(_)) => None,
-                None => self.run.default_twin.filter(|_| self.layout.view == ViewKind::Twins),
+                None => self.run.default_twin.filter(|_| self.layout.view() == ViewKind::Twins),
             },
             speed: Some(self.speed),
             position: None,
@@ -150,7 +150,10 @@ impl Session {
         if params.puzzle.is_some() {
             self.guide.begin_puzzle(params.puzzle);
         } else if let Some(text) = params.text {
-            self.post(ExampleMessage::OpenLinkedText(text, params.view));
+            // An example has no traffic to chart.
+            let picture =
+                if params.names_no_chart { Some(Picture::OneWrite) } else { params.picture };
+            self.post(ExampleMessage::OpenLinkedText(text, picture));
         }
     }
 
@@ -160,19 +163,20 @@ impl Session {
             self.selection.is_following = params.is_following;
         }
         self.layout.leave_all_keys();
-        if let Some(view) = params.view {
-            self.layout.view = view;
-            self.layout.ring_picture = params.ring_picture;
+        if let Some(picture) = params.picture {
+            self.layout.open(picture);
             self.layout.chart_span = params.span.unwrap_or(ChartSpan::LastMinute);
             self.layout.selected_curve_time_ms =
                 params.curve_time_ms.unwrap_or(DEFAULT_CURVE_TIME_MS);
             self.layout.timescale =
                 if params.has_full_windows { Timescale::Full } else { Timescale::Compressed };
-            if let Some(chart) = params.chart {
-                self.layout.show_chart(chart, ChartChooser::Name);
+            if self.layout.shows_charts() {
+                let chooser =
+                    if params.names_no_chart { ChartChooser::Name } else { ChartChooser::User };
+                self.layout.choose_chart(picture, chooser);
             }
         }
-        if params.view == Some(ViewKind::Compare) {
+        if params.picture == Some(Picture::Compare) {
             let table = params.survival.map_or(CompareTable::Predicted, |_| CompareTable::Measured);
             self.layout.compare_table = Some(table);
             self.layout.survival = params.survival.unwrap_or(self.layout.survival);

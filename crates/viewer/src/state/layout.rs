@@ -1,7 +1,7 @@
 //! The open view, panel and dialog, and the display preferences.
 
 use ringside_lab::slo::Timescale;
-use ringside_lab::story::Percentile;
+use ringside_lab::story::{Percentile, Picture};
 use ringside_language::text;
 use ringside_planning::compare::Survival;
 
@@ -9,7 +9,7 @@ use super::disclosures::{Disclosure, Disclosures};
 use super::key_settings::KeySettings;
 use super::storage::{Storage, StorageKey};
 use super::theme::Theme;
-use super::view::{RingPictureKind, ViewKind};
+use super::view::ViewKind;
 
 /// The default for `Layout::selected_curve_time_ms`.
 pub(crate) const DEFAULT_CURVE_TIME_MS: f64 = 5.0;
@@ -17,13 +17,15 @@ pub(crate) const DEFAULT_CURVE_TIME_MS: f64 = 5.0;
 /// The parts of the app that are open, and the display preferences.
 #[derive(Clone, Copy, Debug)]
 pub struct Layout {
-    /// The open view.
-    pub view: ViewKind,
-    /// The view that the user last chose. It differs from `view` if another view was opened by a link, or
+    /// The open picture, from which the open view follows.
+    picture: Picture,
+    /// The picture that the Ring view shows when it is open.
+    ring_picture: Picture,
+    /// The chart that the Staleness view shows when it is open.
+    chart: Picture,
+    /// The view that the user last chose. It differs from the open view if another view was opened by a link, or
     /// by a scenario's story (its guided sequence of steps).
     pub(crate) chosen_view: ViewKind,
-    /// The picture that the Ring view shows.
-    pub ring_picture: RingPictureKind,
     /// The open panel, if any.
     pub panel: Option<SidePanel>,
     /// The group of Settings that is unfolded, if any.
@@ -40,8 +42,6 @@ pub struct Layout {
     /// The selected time on the staleness curve, in milliseconds after a write. The app shows the curve's exact value
     /// at this time.
     pub selected_curve_time_ms: f64,
-    /// The chart that the Staleness view shows.
-    pub staleness_chart: StalenessChart,
     pub(crate) chart_chooser: ChartChooser,
     /// The time that "Over time" covers.
     pub chart_span: ChartSpan,
@@ -75,57 +75,95 @@ pub enum TabStyle {
 }
 
 impl Layout {
-    /// Shows a chart of Staleness.
-    pub(crate) fn show_chart(&mut self, chart: StalenessChart, chooser: ChartChooser) {
+    /// Returns the open picture.
+    pub const fn picture(&self) -> Picture {
+        self.picture
+    }
+
+    /// Returns the open view.
+    pub const fn view(&self) -> ViewKind {
+        ViewKind::of(self.picture)
+    }
+
+    /// Returns the picture that a view shows, or would show if the user clicked its tab.
+    pub fn picture_of(&self, view: ViewKind) -> Picture {
+        match view {
+            ViewKind::Ring => self.ring_picture,
+            ViewKind::Staleness => self.chart,
+            _ => view.pictures().next().expect("each view has a picture"),
+        }
+    }
+
+    /// Returns the chart of Staleness. An incident shows it without opening that view.
+    pub const fn chart(&self) -> Picture {
+        self.chart
+    }
+
+    /// Opens a picture, with its view.
+    pub(crate) fn open(&mut self, picture: Picture) {
+        self.picture = picture;
+        self.choose_for_its_view(picture);
+    }
+
+    /// Makes a picture the one that its view shows, without opening that view.
+    pub(crate) fn choose_for_its_view(&mut self, picture: Picture) {
+        let view = ViewKind::of(picture);
+        match view {
+            ViewKind::Ring => self.ring_picture = picture,
+            ViewKind::Staleness => self.chart = picture,
+            _ => {}
+        }
+        if view == self.view() {
+            self.picture = picture;
+        }
+    }
+
+    /// Chooses the chart of Staleness, without opening that view.
+    pub(crate) fn choose_chart(&mut self, chart: Picture, chooser: ChartChooser) {
         self.chart_chooser = chooser;
-        self.staleness_chart = chart;
-        self.panel.take_if(|panel| *panel == SidePanel::Measurements && !chart.has_details());
+        self.choose_for_its_view(chart);
+        let has_details = self.has_chart_details();
+        self.panel.take_if(|panel| *panel == SidePanel::Measurements && !has_details);
+    }
+
+    pub const fn has_chart_details(&self) -> bool {
+        !matches!(self.chart, Picture::OneWrite | Picture::Nodes)
     }
 
     pub(crate) fn shows_charts(&self) -> bool {
-        self.view == ViewKind::Staleness
+        self.view() == ViewKind::Staleness
     }
 
     pub(crate) const fn shows_one_write(&self) -> bool {
-        matches!((self.view, self.staleness_chart), (ViewKind::Staleness, StalenessChart::OneWrite))
+        matches!(self.picture, Picture::OneWrite)
     }
 
     /// Whether the ring is open, in any of its pictures.
     pub(crate) fn shows_ring(&self) -> bool {
-        self.view == ViewKind::Ring
+        self.view() == ViewKind::Ring
     }
 
-    /// Whether the ring is open, and shows one key.
     pub(crate) const fn shows_one_key(&self) -> bool {
-        matches!((self.view, self.ring_picture), (ViewKind::Ring, RingPictureKind::OneKey))
+        matches!(self.picture, Picture::OneKey)
     }
 
-    /// Whether the ring is open, and shows its ranges.
     pub const fn shows_ranges(&self) -> bool {
-        matches!((self.view, self.ring_picture), (ViewKind::Ring, RingPictureKind::Ranges))
+        matches!(self.picture, Picture::Ranges)
     }
 
-    /// Whether the ring is open, and shows all keys.
     pub const fn shows_all_keys(&self) -> bool {
-        matches!((self.view, self.ring_picture), (ViewKind::Ring, RingPictureKind::AllKeys))
+        matches!(self.picture, Picture::AllKeys)
     }
 
     /// Whether the outcome of an action leads the caption until the next action, and not only for a few seconds.
     pub(crate) fn keeps_outcome(&self) -> bool {
-        self.view.spec().keeps_outcome && !self.shows_all_keys() && !self.shows_ranges()
-    }
-
-    /// Whether both layouts show the same view, and in it the same picture or chart.
-    pub(crate) fn has_picture_of(&self, other: &Self) -> bool {
-        self.view == other.view
-            && (!self.shows_ring() || self.ring_picture == other.ring_picture)
-            && (!self.shows_charts() || self.staleness_chart == other.staleness_chart)
+        self.view().spec().keeps_outcome && !self.shows_all_keys() && !self.shows_ranges()
     }
 
     /// Turns "All keys" into "One key", because one key has become the subject. "Ranges" stays.
     pub(crate) fn leave_all_keys(&mut self) {
-        if self.ring_picture == RingPictureKind::AllKeys {
-            self.ring_picture = RingPictureKind::OneKey;
+        if self.ring_picture == Picture::AllKeys {
+            self.choose_for_its_view(Picture::OneKey);
         }
     }
 
@@ -137,17 +175,16 @@ impl Layout {
 
     /// Creates the layout from the preferences of earlier visits. Without a stored theme, the system's theme is used.
     pub(crate) fn new(storage: &Storage, prefers_dark: bool) -> Self {
-        let view = storage.get(StorageKey::View).and_then(ViewKind::find).unwrap_or_default();
+        let stored_name = storage.get(StorageKey::View).unwrap_or_default();
+        let picture = Picture::find(stored_name, Picture::OverTime).unwrap_or_default();
         let disclosures = storage.get(StorageKey::Disclosures).map_or_default(Disclosures::read);
         let shows_mechanisms = disclosures.is_open(Disclosure::Mechanisms);
         let system_theme = if prefers_dark { Theme::Dark } else { Theme::Light };
         Self {
-            view,
-            chosen_view: view,
-            ring_picture: storage
-                .get(StorageKey::View)
-                .and_then(RingPictureKind::find)
-                .unwrap_or_default(),
+            picture,
+            ring_picture: if picture == Picture::Ranges { picture } else { Picture::OneKey },
+            chart: Picture::OverTime,
+            chosen_view: ViewKind::of(picture),
             panel: shows_mechanisms.then_some(SidePanel::Settings),
             settings_group: Some(if shows_mechanisms {
                 SettingsGroup::Mechanisms
@@ -159,7 +196,6 @@ impl Layout {
             disclosures,
             timescale: Timescale::default(),
             selected_curve_time_ms: DEFAULT_CURVE_TIME_MS,
-            staleness_chart: StalenessChart::OverTime,
             chart_chooser: ChartChooser::Traffic,
             chart_span: ChartSpan::LastMinute,
             percentile: None,
@@ -178,7 +214,7 @@ impl Layout {
 /// What the user was looking at before clicking "Why?".
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct BeforeWhy {
-    pub(crate) view: ViewKind,
+    pub(crate) picture: Picture,
     /// Whether the app was selecting the run's latest operations automatically.
     pub(crate) was_following: bool,
 }
@@ -210,56 +246,11 @@ impl DisplayMode {
 pub(crate) enum ChartChooser {
     /// Nobody, so it is "Over time" with traffic, and "One write" without.
     Traffic,
-    /// An address, a story or a lesson. Where their "Over time" has only the user's reads, it means "One write".
+    /// A story, a lesson, an offer, or an address that names only the view. Where their "Over time" has only the user's
+    /// reads, it gives way to "One write".
     Name,
+    /// The user, or an address that names the chart.
     User,
-}
-
-/// One of the charts of the Staleness view.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum StalenessChart {
-    /// The replicas of one write over time, with its inconsistency window.
-    OneWrite,
-    /// Stale reads, failed requests, latency and stale replicas in the last minute.
-    OverTime,
-    /// The share of stale reads against the time since a write, both predicted and measured.
-    AfterWrite,
-    /// The quantity that each SLO measures, over the last minute.
-    Slos,
-    /// The table with one row for each node.
-    Nodes,
-}
-
-impl StalenessChart {
-    /// All charts, in the order of their buttons.
-    pub const ALL: [Self; 5] =
-        [Self::OneWrite, Self::AfterWrite, Self::OverTime, Self::Slos, Self::Nodes];
-
-    pub const fn has_details(self) -> bool {
-        !matches!(self, Self::OneWrite | Self::Nodes)
-    }
-
-    /// The name of the chart in URLs.
-    pub(crate) const fn name(self) -> &'static str {
-        match self {
-            Self::OneWrite => "one-write",
-            Self::OverTime => "staleness",
-            Self::AfterWrite => "after-a-write",
-            Self::Slos => "slos",
-            Self::Nodes => "nodes",
-        }
-    }
-
-    /// The name of the chart and of its button.
-    pub fn title(self) -> &'static str {
-        match self {
-            Self::OneWrite => text!("One write"),
-            Self::OverTime => text!("Over time"),
-            Self::AfterWrite => text!("After a write"),
-            Self::Slos => text!("SLOs"),
-            Self::Nodes => text!("Nodes"),
-        }
-    }
 }
 
 /// A page of an incident's review on Stage, which has room for only one at a time.

@@ -1,68 +1,16 @@
 //! The views of the run that the middle of the app can show.
 
-use ringside_lab::story::View;
+use ringside_lab::story::Picture;
 use ringside_lab::timeline::DrawnMessages;
-use ringside_language::{Label, text};
-
-/// One of the pictures of the Ring view.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum RingPictureKind {
-    /// The selected key, its replicas, and the votes of a request.
-    #[default]
-    OneKey,
-    /// Every key with its stale replicas, the ranges that cannot reach a quorum, and what clients get.
-    AllKeys,
-    /// The owner of each range.
-    Ranges,
-}
-
-impl RingPictureKind {
-    /// All pictures, in the order of their buttons.
-    pub const ALL: [Self; 3] = [Self::OneKey, Self::AllKeys, Self::Ranges];
-
-    /// Returns the name in URLs and in storage.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::OneKey => ViewKind::Ring.name(),
-            Self::AllKeys => "all-keys",
-            Self::Ranges => "Ranges",
-        }
-    }
-
-    pub fn title(self) -> &'static str {
-        match self {
-            Self::OneKey => text!("One key"),
-            Self::AllKeys => text!("All keys"),
-            Self::Ranges => text!("Ranges"),
-        }
-    }
-
-    /// Finds a picture by its name. Ranges was once the view "Hash ring".
-    pub fn find(name: &str) -> Option<Self> {
-        let picture = Self::ALL.into_iter().find(|kind| kind.name().eq_ignore_ascii_case(name));
-        picture.or(name.eq_ignore_ascii_case("hash-ring").then_some(Self::Ranges))
-    }
-}
-
-impl From<View> for RingPictureKind {
-    fn from(story_view: View) -> Self {
-        match story_view {
-            View::AllKeys => Self::AllKeys,
-            View::Ranges => Self::Ranges,
-            _ => Self::OneKey,
-        }
-    }
-}
+use ringside_language::Label;
 
 /// The policy of a view, which its `spec.rs` states.
 ///
 /// The session needs it before the view's code has loaded, so it is only data. A function pointer would pull the view
 /// into the first download.
 pub(crate) struct ViewSpec {
-    /// The name in URLs and in storage, which never changes.
+    /// The English name, for saved pictures and for storage.
     pub(crate) name: &'static str,
-    /// The English title with hyphens, if that differs from `name`. URLs accept it too.
-    pub(crate) alias: Option<&'static str>,
     pub(crate) title: Label,
     pub(crate) tooltip: Label,
     /// In upper case.
@@ -153,7 +101,7 @@ impl ViewKind {
         }
     }
 
-    /// Returns the view's name in URLs and in storage.
+    /// Returns the view's English name, for saved pictures and for storage.
     pub const fn name(self) -> &'static str {
         self.spec().name
     }
@@ -191,34 +139,27 @@ impl ViewKind {
         Self::ALL[(index + step) % Self::ALL.len()]
     }
 
-    /// Finds the view that a URL names, by its stored name or by its alias.
-    pub(crate) fn from_url_name(name: &str) -> Option<Self> {
-        let is_name = |candidate: &str| candidate.eq_ignore_ascii_case(name);
-        Self::ALL
-            .into_iter()
-            .find(|view| is_name(view.name()) || view.spec().alias.is_some_and(is_name))
-    }
-
-    /// Finds a view by its stored name.
-    pub fn find(name: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|view| view.name() == name)
-    }
-}
-
-impl From<View> for ViewKind {
-    fn from(story_view: View) -> Self {
-        match story_view {
-            View::Ring | View::AllKeys | View::Ranges => Self::Ring,
-            View::Diagram => Self::Messages,
-            View::Versions => Self::Versions,
-            View::Merkle => Self::Merkle,
-            View::Gossip => Self::Gossip,
-            View::Twins => Self::Twins,
-            View::Compare => Self::Compare,
-            View::Staleness | View::OverTime | View::Slos | View::Nodes | View::OneWrite => {
-                Self::Staleness
-            }
+    /// Returns the view whose tab has a picture.
+    pub const fn of(picture: Picture) -> Self {
+        match picture {
+            Picture::OneKey | Picture::AllKeys | Picture::Ranges => Self::Ring,
+            Picture::Messages => Self::Messages,
+            Picture::Versions => Self::Versions,
+            Picture::Merkle => Self::Merkle,
+            Picture::OneWrite
+            | Picture::AfterWrite
+            | Picture::OverTime
+            | Picture::Slos
+            | Picture::Nodes => Self::Staleness,
+            Picture::Compare => Self::Compare,
+            Picture::Gossip => Self::Gossip,
+            Picture::Twins => Self::Twins,
         }
+    }
+
+    /// Lists the view's pictures, in the order of their buttons.
+    pub fn pictures(self) -> impl Iterator<Item = Picture> {
+        Picture::ALL.into_iter().filter(move |picture| Self::of(*picture) == self)
     }
 }
 
@@ -242,6 +183,13 @@ mod tests {
         assert_eq!(ViewKind::from_shortcut_key("é"), None);
         let names: BTreeSet<_> = ViewKind::ALL.into_iter().map(ViewKind::name).collect();
         assert_eq!(names.len(), ViewKind::ALL.len());
+    }
+
+    #[test]
+    fn a_stored_view_opens_one_of_its_pictures() {
+        for view in ViewKind::ALL {
+            assert_eq!(Picture::find(view.name(), Picture::OverTime).map(ViewKind::of), Some(view));
+        }
     }
 
     #[test]

@@ -15,40 +15,38 @@
 //! `<run>` is the packed run, which the `lab` crate writes and reads. It can be left out if a parameter names a
 //! built-in scenario. A URL without parameters is valid, and an unknown parameter is ignored.
 //!
-//! The `lens` parameter names the open view. `at` is the position in the run: the virtual time in microseconds, and the
+//! The `lens` parameter names the open picture. `at` is the position in the run: the virtual time in microseconds, and the
 //! number of journal entries. `twin=R~2` compares the run with its *twin*, the same run with one setting changed: here,
 //! R is 2. The parameters of a guide are those of a [`Place`].
 
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
-use ringside_lab::story::Percentile;
+use ringside_lab::story::{Percentile, Picture};
 use ringside_lab::timeline::Timeline;
 use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Instant, NodeId, RequestId};
 use ringside_planning::compare::Survival;
 
 use super::emphasis::Emphasis;
-use super::layout::{ChartSpan, StalenessChart};
+use super::layout::ChartSpan;
 use super::open_panel::OpenPanel;
 use super::puzzle_address::TEACH_PREFIX;
 use crate::state::language::Language;
 use crate::state::lecture::LecturePlace;
 use crate::state::place::{Place, Step};
 use crate::state::speed::SpeedChoice;
-use crate::state::view::{RingPictureKind, ViewKind};
 
 /// How a run is shown: the open view, the selection, the twin, the speed and the position.
 #[derive(Clone, Debug, Default, PartialEq)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct ViewParams {
     /// The name of the built-in scenario, in a URL that has no run.
     pub scenario: Option<String>,
     /// The text of a typed example, in a URL that has no run.
     pub text: Option<String>,
-    /// The open view.
-    pub view: Option<ViewKind>,
-    /// The picture, if the view is the ring.
-    pub ring_picture: RingPictureKind,
-    /// The chart, if the view is Staleness.
-    pub chart: Option<StalenessChart>,
+    /// The open picture.
+    pub picture: Option<Picture>,
+    /// Whether the address names only the Staleness view. Its chart is then "Over time", until the user reads a key.
+    pub names_no_chart: bool,
     /// The time that "Over time" covers, if it is not the last minute.
     pub span: Option<ChartSpan>,
     /// The chosen percentile of Waiting.
@@ -111,8 +109,7 @@ pub struct Position {
 /// The picture and the key from which the user has opened a case: `back=all-keys~colour`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WayBackParams {
-    /// A value of the parameter `lens`.
-    pub lens: String,
+    pub picture: Picture,
     pub key: String,
     /// The moment, as the parameter `back-at` has it in microseconds. Without one, the way back leads to the run's end.
     pub at: Option<Instant>,
@@ -173,8 +170,9 @@ impl ViewParams {
                 "speed" => params.speed = SpeedChoice::parse(&value),
                 Language::PARAMETER => params.language = Language::find(&value),
                 "back" => {
-                    params.way_back = value.split_once(SEPARATOR).map(|(lens, key)| {
-                        WayBackParams { lens: lens.to_owned(), key: key.to_owned(), at: None }
+                    params.way_back = value.split_once(SEPARATOR).and_then(|(name, key)| {
+                        let picture = Picture::find(name, Picture::OverTime)?;
+                        Some(WayBackParams { picture, key: key.to_owned(), at: None })
                     });
                 }
                 "back-at" => {
@@ -193,13 +191,8 @@ impl ViewParams {
     }
 
     fn read_lens(&mut self, name: &str) {
-        let ring_picture = RingPictureKind::find(name);
-        self.ring_picture = ring_picture.unwrap_or_default();
-        self.chart =
-            StalenessChart::ALL.into_iter().find(|chart| chart.name().eq_ignore_ascii_case(name));
-        self.view = ViewKind::from_url_name(name)
-            .or(self.chart.and(Some(ViewKind::Staleness)))
-            .or(ring_picture.and(Some(ViewKind::Ring)));
+        self.picture = Picture::find(name, Picture::OverTime);
+        self.names_no_chart = name.eq_ignore_ascii_case(Picture::STALENESS);
     }
 
     /// Returns the step of the guide, if the parameters name one.
@@ -248,20 +241,15 @@ impl ViewParams {
             .find(|name| !KNOWN_NAMES.contains(name) && !Place::PARAMETERS.contains(name))
     }
 
-    /// Returns the name of the open picture or chart, or else of the view.
-    pub(crate) fn lens(&self) -> Option<String> {
-        let name = if self.view == Some(ViewKind::Ring) {
-            Some(self.ring_picture.name())
-        } else {
-            self.chart.map(StalenessChart::name).or(self.view.map(ViewKind::name))
-        };
-        name.map(str::to_ascii_lowercase)
-    }
-
     /// Appends the parameters to `packed_run`, and returns the resulting fragment.
     pub fn append_to(&self, packed_run: &str) -> String {
         let scenario = self.scenario.clone().map(|name| ("scenario", name));
-        let view = self.lens().map(|lens| ("lens", lens));
+        let lens = self.picture.map(|picture| {
+            (
+                "lens",
+                if self.names_no_chart { Picture::STALENESS } else { picture.name() }.to_owned(),
+            )
+        });
         let key = self.key.clone().map(|key| ("key", key));
         let operation = self.operation.map(|request| ("operation", request.0.to_string()));
         let twin = self.twin.map(|setting| {
@@ -279,7 +267,7 @@ impl ViewParams {
         });
         let before_place = [
             scenario,
-            view,
+            lens,
             self.span.map(|_| ("span", "whole".to_owned())),
             self.pair.map(|[one, other]| ("pair", format!("{}{SEPARATOR}{}", one.0, other.0))),
             self.gossip_subject.map(|node| ("node", node.0.to_string())),
@@ -298,7 +286,7 @@ impl ViewParams {
             speed,
             self.way_back
                 .as_ref()
-                .map(|back| ("back", format!("{}{SEPARATOR}{}", back.lens, back.key))),
+                .map(|back| ("back", format!("{}{SEPARATOR}{}", back.picture.name(), back.key))),
             self.way_back.as_ref().and_then(|back| Some(("back-at", back.at?.as_us().to_string()))),
             at,
             // The homework follows the name, so that a link that was cut off cannot pass for a shorter name.
@@ -388,8 +376,7 @@ mod tests {
     #[test]
     fn view_parameters_round_trip_for_any_key() {
         for key in ["colour", "a b&c=d?e#f%20", "schlüssel 🔑", ""] {
-            for view in ViewKind::ALL {
-                let view = Some(view);
+            for picture in Picture::ALL {
                 let key = Some(key.to_owned());
                 let operation = Some(RequestId(7));
                 let twin = Some(TwinSetting::Loss(0.05));
@@ -407,12 +394,11 @@ mod tests {
                     merge: key.clone(),
                     pair: Some([NodeId(0), NodeId(12)]),
                     way_back: key.clone().map(|key| WayBackParams {
-                        lens: "all-keys".to_owned(),
+                        picture,
                         key,
                         at: Some(Instant::ZERO),
                     }),
-                    survival: view.and(Survival::parse("node,zone")),
-                    ring_picture: RingPictureKind::OneKey,
+                    survival: Survival::parse("node,zone"),
                     percentile: Some(Percentile::P99),
                     curve_time_ms: Some(12.5),
                     has_full_windows: true,
@@ -421,10 +407,10 @@ mod tests {
                         .map(|key| OpenPanel::Log(LogFilter { key, has_only_failures: true })),
                     emphasis: Emphasis {
                         hidden: RingDetail::ALL.to_vec(),
-                        shows_sentence: Some(view == Some(ViewKind::Ring)),
+                        shows_sentence: Some(picture == Picture::OneKey),
                         highlighted: vec!["A:2".to_owned(), "Mary Ann".to_owned()],
                     },
-                    chart: (view == Some(ViewKind::Staleness)).then_some(StalenessChart::Nodes),
+                    names_no_chart: picture == Picture::OverTime && key.as_deref() == Some(""),
                     lecture: Some(LecturePlace {
                         source: "my.7".to_owned(),
                         mode: LectureMode::Editing,
@@ -432,7 +418,7 @@ mod tests {
                     }),
                     scenario: None,
                     text: None,
-                    view,
+                    picture: Some(picture),
                     key,
                     operation,
                     twin,
@@ -454,7 +440,7 @@ mod tests {
         let params = ViewParams::parse(&clean_link(fragment));
         assert_eq!(params.scenario.as_deref(), Some("two-views"));
         assert_eq!(params.speed, SpeedChoice::parse("auto~2"));
-        assert_eq!((params.view, params.key.as_deref()), (Some(ViewKind::Gossip), Some("k 1")));
+        assert_eq!((params.picture, params.key.as_deref()), (Some(Picture::Gossip), Some("k 1")));
         assert_eq!(ViewParams::parse(&params.append_to("")), params);
         assert_eq!(ViewParams::parse("AbC?scenario=two-views").scenario, None, "the run decides");
     }
@@ -504,6 +490,6 @@ mod tests {
             assert_eq!(ViewParams::parse(odd), ViewParams::default(), "{odd}");
         }
         let params = ViewParams::parse("A?key=%E9&lens=rInG&key=x");
-        assert_eq!((params.view, params.key.as_deref()), (Some(ViewKind::Ring), Some("x")));
+        assert_eq!((params.picture, params.key.as_deref()), (Some(Picture::OneKey), Some("x")));
     }
 }

@@ -1,8 +1,8 @@
 //! SLO alerts on the timeline: they appear only where a workload runs, or where the SLOs are the subject.
 
 use ringside_lab::slo::Severity;
+use ringside_lab::story::Picture;
 use ringside_lab::timeline::MarkKind;
-use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{LayoutMessage, Shortcut, ViewFrame};
 
@@ -25,7 +25,7 @@ fn reaches_alert(tab: &mut Tab) -> bool {
 
 fn open_slo_chart(tab: &mut Tab) {
     tab.look(ViewKind::Staleness);
-    tab.send(LayoutMessage::ShowChart(StalenessChart::Slos));
+    tab.send(LayoutMessage::ShowPicture(Picture::Slos));
 }
 
 /// Returns a tab without a workload, in which a write has not reached all replicas for longer than the SLO allows.

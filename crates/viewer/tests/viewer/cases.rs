@@ -1,6 +1,7 @@
 //! From a figure of the traffic to one request or conflict, and back. Also the captions that name their key.
 
 use ringside_lab::settings::Order;
+use ringside_lab::story::Picture;
 use ringside_lab::timeline::{Among, CaseKind};
 use ringside_lab::views::versions::lineage;
 use ringside_lab::{Command, NodeId, Operation};
@@ -10,9 +11,8 @@ use ringside_viewer::Mechanism::SloppyQuorum;
 use ringside_viewer::drawing::scene::Size;
 use ringside_viewer::panels::settings::{Control, SettingsMessage};
 use ringside_viewer::state::layout::SidePanel;
-use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
-use ringside_viewer::state::view::{RingPictureKind, ViewKind};
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::views::cases::CaseMessage;
 use ringside_viewer::views::staleness::picture::Chart;
 use ringside_viewer::{Message, ViewFrame};
@@ -68,7 +68,7 @@ fn a_failed_request_opens_with_its_votes_and_leads_back_to_the_running_traffic()
     tab.take(FAILED);
     let request = tab.operation();
     assert!(!tab.model().playing && request.outcome.is_some_and(|outcome| !outcome.ok));
-    assert_eq!(tab.model().layout.ring_picture, RingPictureKind::OneKey);
+    assert_eq!(tab.model().layout.picture_of(ViewKind::Ring), Picture::OneKey);
     assert!(tab.model().snapshot.ring.answer.is_some() && request.coordinator.is_some());
     assert_says(tab.caption(), &format!("Key “{}”: ", request.key));
     tab.take(Offer::Explain(request.request));
@@ -119,7 +119,7 @@ fn each_mark_range_and_bar_opens_a_case_of_its_own() {
         }
         match message {
             CaseMessage::ShowKey(key) => {
-                assert!(model.layout.view == ViewKind::Ring && model.selection.key == key.name());
+                assert!(model.layout.view() == ViewKind::Ring && model.selection.key == key.name());
                 opened[0] += 1;
             }
             CaseMessage::ShowSiblings(_) | CaseMessage::Show(CaseKind::Conflict, _) => {
@@ -174,7 +174,7 @@ fn a_plot_opens_a_case_of_the_clicked_second_or_says_that_it_is_gone() {
         };
         tab.send(click(0.0));
         assert_says(tab.notice(), "Click the last seconds of the plot.");
-        assert_eq!(tab.model().layout.view, ViewKind::Staleness);
+        assert_eq!(tab.model().layout.view(), ViewKind::Staleness);
         tab.send(latest);
         tab.take(Offer::Back(ViewKind::Staleness));
         let message = click(plot.width);
@@ -186,7 +186,7 @@ fn a_plot_opens_a_case_of_the_clicked_second_or_says_that_it_is_gone() {
             assert!(sibling_count(&tab) > 1);
         }
         tab.take(Offer::Back(ViewKind::Staleness));
-        assert_eq!(tab.model().layout.view, ViewKind::Staleness);
+        assert_eq!(tab.model().layout.view(), ViewKind::Staleness);
     }
 }
 
@@ -201,7 +201,7 @@ fn a_view_of_an_idle_key_offers_the_traffic_and_keeps_the_key() {
             (Offer::ShowLatestRequest, "colour")
         );
         tab.take(Offer::ShowLatestRequest);
-        assert!(tab.model().layout.view == view && !tab.operation().client.is_user());
+        assert!(tab.model().layout.view() == view && !tab.operation().client.is_user());
         assert_says(tab.caption(), &format!("“{}”", tab.operation().key));
         tab.take(Offer::Back(view));
         tab.click_partition();
@@ -216,11 +216,11 @@ fn a_view_of_an_idle_key_offers_the_traffic_and_keeps_the_key() {
 fn an_incident_gives_no_way_to_a_request() {
     let mut tab = Browser::default().open("?lesson=checkout-errors");
     tab.wait_ms(1_000);
-    let before = (tab.model().layout.view, tab.model().selection.key.clone());
+    let before = (tab.model().layout.view(), tab.model().selection.key.clone());
     for kind in CaseKind::ALL {
         assert!(!offers(&tab).contains(&Offer::Show(kind)));
         tab.send(CaseMessage::Show(kind, Among::All));
-        assert_eq!((tab.model().layout.view, tab.model().selection.key.clone()), before);
+        assert_eq!((tab.model().layout.view(), tab.model().selection.key.clone()), before);
     }
 }
 
@@ -337,7 +337,7 @@ fn after_a_heal_the_slos_blame_the_partition_and_offer_no_repair_for_failures() 
     let mut tab = in_partition(2, 2, 6_000);
     tab.send(Command::Heal);
     tab.look(ViewKind::Staleness);
-    tab.send(LayoutMessage::ShowChart(StalenessChart::Slos));
+    tab.send(LayoutMessage::ShowPicture(Picture::Slos));
     tab.play_for_ms(4_200);
     assert_says(tab.caption(), "of requests have failed");
     assert_says(tab.caption(), "The cause was the partition, which ended 4 s ago.");
@@ -382,7 +382,7 @@ fn a_picture_from_before_the_fault_says_so_and_twins_name_their_key() {
     tab.look(ViewKind::Messages);
     assert_says(tab.caption(), "The picture is from before the partition.");
     tab.look(ViewKind::Staleness);
-    tab.send(LayoutMessage::ShowChart(StalenessChart::OneWrite));
+    tab.send(LayoutMessage::ShowPicture(Picture::OneWrite));
     assert_says(tab.caption(), "The picture is from before the partition.");
     tab.click_write();
     tab.outcome();

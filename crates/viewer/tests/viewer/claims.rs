@@ -4,16 +4,15 @@
 
 use ringside_lab::scenario::{Distribution, Workload};
 use ringside_lab::settings::{Ask, Order, Truncation};
-use ringside_lab::story::Percentile as Rank;
+use ringside_lab::story::{Percentile as Rank, Picture};
 use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Command, CoordinatorChoice, Duration, Settings};
 use ringside_viewer::Mechanism::{AntiEntropy, HintedHandoff, ReadRepair, SloppyQuorum};
 use ringside_viewer::drawing::scene::Size;
 use ringside_viewer::runs::navigation::RunMessage;
-use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::tokens::TokenChoice;
-use ringside_viewer::state::view::{RingPictureKind, ViewKind};
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::views::cases::CaseMessage;
 use ringside_viewer::views::ring::ranges::Bar;
 use ringside_viewer::views::staleness::NodeColumn;
@@ -284,7 +283,7 @@ fn the_replicas_agree_later_if_anti_entropy_is_rare() {
 fn nodes_shows_who_takes_the_requests_of_a_crashed_node() {
     for seed in 1..=3 {
         let mut tab = try_claim(&[Watch(15), Crash, Watch(15)], seed);
-        tab.send(LayoutMessage::ShowChart(StalenessChart::Nodes));
+        tab.send(LayoutMessage::ShowPicture(Picture::Nodes));
         assert_says(tab.caption(), "Requests for A now go to B");
         assert_says(tab.caption(), "that is the clients’ failover, and no property of the ring");
         let ViewFrame::Nodes(table) = &tab.model().snapshot.view_frame else {
@@ -412,10 +411,9 @@ fn every_field_of_the_settings_gets_its_answer_in_over_time_and_in_all_keys() {
 
 fn assert_answered(change: fn(&mut Settings), label: &str, answer: &str) {
     let mut tab = try_claim(&[Crash, Watch(5), Set(change), Wait(8)], 1);
-    for view in [
-        LayoutMessage::ShowView(ViewKind::Staleness),
-        LayoutMessage::ShowRing(RingPictureKind::AllKeys),
-    ] {
+    for view in
+        [LayoutMessage::ShowView(ViewKind::Staleness), LayoutMessage::ShowPicture(Picture::AllKeys)]
+    {
         tab.send(view);
         assert_says(tab.caption(), label);
         assert_says(tab.caption().to_lowercase(), answer);

@@ -1,8 +1,7 @@
 //! A lecture combines changes and faults: every view has the same faults, and the caption names the right cause.
 
-use ringside_lab::story::Percentile;
+use ringside_lab::story::{Percentile, Picture};
 use ringside_lab::{Command, DirectedLink, Duration, Status};
-use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::views::staleness::strips::Mark;
 use ringside_viewer::{LayoutMessage, Mechanism, Message};
@@ -158,7 +157,7 @@ fn no_read_during_a_clog_or_a_wrong_clock_counts_as_outside_faults() {
     assert!(does_curve_grow(&mut tab) && !has_band(&tab));
     tab.act_on(A, "clock 1 min ahead");
     assert!(does_curve_grow(&mut tab) && has_band(&tab));
-    tab.send(LayoutMessage::ShowChart(StalenessChart::AfterWrite));
+    tab.send(LayoutMessage::ShowPicture(Picture::AfterWrite));
     assert!(
         tab.model()
             .snapshot

@@ -95,7 +95,7 @@ fn a_cell_plays_its_first_run_and_leads_back() {
     for situation in [Situation::Healthy, Situation::Node] {
         tab.look(ViewKind::Compare);
         tab.send(CompareMessage::Watch(Place { choice: table.present(), situation }));
-        assert_eq!(tab.model().layout.view, ViewKind::Staleness);
+        assert_eq!(tab.model().layout.view(), ViewKind::Staleness);
         tab.wait_ms(6_000);
         assert_eq!(tab.is_up(table.columns()[1].nodes[0]), situation == Situation::Healthy);
     }

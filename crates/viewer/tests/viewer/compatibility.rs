@@ -5,6 +5,7 @@
 
 use ringside_lab::pbs::Preset;
 use ringside_lab::settings::{Ask, Order, ReadRepair};
+use ringside_lab::story::Picture;
 use ringside_lab::twins::TwinSetting;
 use ringside_lab::{CoordinatorChoice, Instant, Lab, RequestId, clean_link};
 use ringside_viewer::guide::StoryState;
@@ -16,7 +17,7 @@ use ringside_viewer::state::language::Language;
 use ringside_viewer::state::lesson::Section;
 use ringside_viewer::state::speed::{Speed, SpeedChoice};
 use ringside_viewer::state::theme::Theme;
-use ringside_viewer::state::view::{RingPictureKind, ViewKind};
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::state::view_params::{Position, ViewParams};
 
 use crate::harness::{Browser, Tab};
@@ -153,7 +154,7 @@ fn a_link_sets_the_run_before_its_question_mark_and_the_view_after_it() {
     let written =
         "lens=twins&key=colour&operation=281474976710656&twin=R~2&speed=1-30&at=1500000~4711";
     let expected = ViewParams {
-        view: Some(ViewKind::Twins),
+        picture: Some(Picture::Twins),
         key: Some("colour".to_owned()),
         operation: Some(RequestId(281_474_976_710_656)),
         twin: Some(TwinSetting::R(2)),
@@ -170,7 +171,11 @@ fn a_link_sets_the_run_before_its_question_mark_and_the_view_after_it() {
         let tab = open(&format!("{run}?lens=versions&key=cart&speed=1-30"));
         assert_eq!((tab.now(), tab.viewer.lab().digest()), (moment, lab.digest()), "{name}");
         let shown = tab.model();
-        assert_eq!((shown.origin, shown.layout.view), (Origin::Link, ViewKind::Versions), "{name}");
+        assert_eq!(
+            (shown.origin, shown.layout.view()),
+            (Origin::Link, ViewKind::Versions),
+            "{name}"
+        );
         assert_eq!(
             (shown.form.key.as_str(), Some(shown.speed)),
             ("cart", expected.speed),
@@ -218,10 +223,9 @@ fn a_url_without_a_run_names_a_scenario_or_a_lesson() {
 #[test]
 fn every_value_in_a_url_keeps_its_meaning() {
     for (name, stored_name, view_kind) in VIEWS {
-        let picture =
-            if stored_name == "Ranges" { RingPictureKind::Ranges } else { RingPictureKind::OneKey };
-        assert_eq!(view(&format!("?lens={name}")).ring_picture, picture);
-        assert_eq!(view(&format!("?lens={name}")).view, Some(view_kind), "lens={name}");
+        let picture = view(&format!("?lens={name}")).picture;
+        assert_eq!(picture == Some(Picture::Ranges), stored_name == "Ranges", "lens={name}");
+        assert_eq!(picture.map(ViewKind::of), Some(view_kind), "lens={name}");
     }
     for (twin, setting) in TWINS {
         assert_eq!(view(&format!("?twin={twin}")).twin, Some(setting), "twin={twin}");
@@ -258,7 +262,8 @@ fn every_name_that_an_address_can_have_is_pinned() {
     twins.retain(|twin| !matches!(twin, TwinSetting::N(_) | TwinSetting::R(_) | TwinSetting::W(_)));
     let twins =
         twins.into_iter().map(|twin| ViewParams { twin: Some(twin), ..ViewParams::default() });
-    let views = ViewKind::ALL.map(|view| ViewParams { view: Some(view), ..ViewParams::default() });
+    let views =
+        Picture::ALL.map(|picture| ViewParams { picture: Some(picture), ..ViewParams::default() });
     for params in twins.chain(views) {
         let fragment = params.append_to("");
         assert!(pinned.contains(&&fragment[1..]), "addresses.txt lacks {fragment}");
@@ -288,11 +293,11 @@ fn stored(name: &'static str, text: &str) -> std::rc::Rc<ringside_viewer::ViewMo
 #[test]
 fn stored_preferences_are_read() {
     for (_, name, view) in VIEWS {
-        assert_eq!(stored("ringside.lens", name).layout.view, ViewKind::Ring, "in the opening");
+        assert_eq!(stored("ringside.lens", name).layout.view(), ViewKind::Ring, "in the opening");
         let mut browser = Browser::default();
         browser.storage.insert("ringside.lens", name.to_owned());
         let layout = browser.open("?scenario=healthy").model().layout;
-        assert_eq!((layout.view, layout.shows_ranges()), (view, name == "Ranges"));
+        assert_eq!((layout.view(), layout.shows_ranges()), (view, name == "Ranges"));
     }
     for (number, disclosure) in DISCLOSURES {
         assert_eq!(

@@ -3,13 +3,13 @@
 use std::rc::Rc;
 
 use ringside_lab::slo::RunbookEntry;
+use ringside_lab::story::Picture;
 use ringside_lab::views::ring::ranges::lagging_copy_counts;
 use ringside_lab::views::staleness::chart_windows;
 use ringside_lab::views::staleness::runbook::Runbook;
 use ringside_lab::{Command, Duration};
 use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::group_action::GroupAction;
-use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::timeline_position::quorum_labels;
 use ringside_viewer::state::view::ViewKind;
@@ -36,9 +36,9 @@ fn lab_at(name: &str, second: u64) -> Tab {
     tab
 }
 
-fn fast_traffic(shown: StalenessChart) -> Tab {
+fn fast_traffic(shown: Picture) -> Tab {
     let mut tab = with_traffic();
-    tab.send(LayoutMessage::ShowChart(shown));
+    tab.send(LayoutMessage::ShowPicture(shown));
     tab.set_speed("10");
     tab
 }
@@ -50,7 +50,7 @@ fn finding(tab: &Tab) -> String {
 
 #[test]
 fn a_page_leads_to_the_lagging_node_and_its_remedy() {
-    let mut tab = fast_traffic(StalenessChart::Slos);
+    let mut tab = fast_traffic(Picture::Slos);
     tab.send(Message::SwitchMechanism(Mechanism::HintedHandoff, true));
     tab.change_settings(|settings| settings.hints.window = Duration::from_secs(2));
     tab.send(Command::Crash(A));
@@ -77,7 +77,7 @@ fn a_page_leads_to_the_lagging_node_and_its_remedy() {
 
 #[test]
 fn a_new_limit_applies_to_the_same_run_and_stays_in_the_link() {
-    let mut tab = fast_traffic(StalenessChart::Slos);
+    let mut tab = fast_traffic(Picture::Slos);
     tab.set_quorum(3, 1, 1);
     tab.play_for_ms(5_000);
     assert_says(finding(&tab), "Nothing is broken: with R + W ≤ N");
@@ -99,7 +99,7 @@ fn a_new_limit_applies_to_the_same_run_and_stays_in_the_link() {
 
 #[test]
 fn a_shorter_period_shows_in_the_time_to_converge() {
-    let mut tab = fast_traffic(StalenessChart::OverTime);
+    let mut tab = fast_traffic(Picture::OverTime);
     tab.send(Message::SwitchMechanism(Mechanism::AntiEntropy, true));
     let [slow, quick] = [(5_000, "5 s"), (200, "200 ms")].map(|(period_ms, period)| {
         tab.change_settings(|settings| settings.anti_entropy.period = Duration::from_ms(period_ms));
@@ -115,7 +115,7 @@ fn a_shorter_period_shows_in_the_time_to_converge() {
 
 #[test]
 fn a_partition_counts_in_the_latency_and_not_in_the_curve() {
-    let mut tab = fast_traffic(StalenessChart::OverTime);
+    let mut tab = fast_traffic(Picture::OverTime);
     tab.set_quorum(3, 2, 2);
     tab.play_for_ms(3_000);
     tab.click_partition();
@@ -187,7 +187,7 @@ fn a_large_cluster_has_rows_for_its_worst_nodes() {
     let mut tab = crate::ring::free_play();
     tab.send(RunMessage::SetNodeCount(12));
     tab.look(ViewKind::Staleness);
-    tab.send(LayoutMessage::ShowChart(StalenessChart::Nodes));
+    tab.send(LayoutMessage::ShowPicture(Picture::Nodes));
     tab.send(Command::Crash(ringside_lab::NodeId(11)));
     tab.pause();
     assert_eq!(
@@ -227,21 +227,21 @@ fn hints_repair_a_third_of_a_long_outage() {
 
 #[test]
 fn an_alert_leads_only_while_its_harm_goes_on() {
-    let mut tab = fast_traffic(StalenessChart::Slos);
+    let mut tab = fast_traffic(Picture::Slos);
     tab.set_quorum(3, 2, 2);
     tab.send(Message::SwitchMechanism(Mechanism::AntiEntropy, true));
     tab.click_partition();
     tab.play_for_ms(8_000);
     assert_says(finding(&tab), "of requests have failed (last ");
-    tab.send(LayoutMessage::ShowChart(StalenessChart::Nodes));
+    tab.send(LayoutMessage::ShowPicture(Picture::Nodes));
     assert!(tab.model().snapshot.offers.contains(&Offer::ShowAlert));
     tab.send(Command::Heal);
     let later = tab.now() + Duration::from_secs(20);
     tab.play_to(later);
     tab.scrub_to(later);
-    tab.send(LayoutMessage::ShowChart(StalenessChart::Slos));
+    tab.send(LayoutMessage::ShowPicture(Picture::Slos));
     assert_says(finding(&tab), "No request has failed for 19 s.");
-    tab.send(LayoutMessage::ShowChart(StalenessChart::AfterWrite));
+    tab.send(LayoutMessage::ShowPicture(Picture::AfterWrite));
     assert_eq!(tab.model().snapshot.alert.as_deref(), Some("Alert about earlier requests"));
 
     let failed: Vec<u64> = tab.viewer.lab().phases().iter().map(|phase| phase.failed).collect();
@@ -251,7 +251,7 @@ fn an_alert_leads_only_while_its_harm_goes_on() {
 
 #[test]
 fn a_slow_node_is_named_wherever_it_matters() {
-    let mut tab = fast_traffic(StalenessChart::Nodes);
+    let mut tab = fast_traffic(Picture::Nodes);
     tab.play_for_ms(5_000);
     let curve = tab.viewer.lab().curve();
     tab.act_on(C, "Slow");

@@ -297,7 +297,7 @@ fn anti_entropy_repairs_the_key_on_the_ring_and_the_merkle_view_shows_that_excha
         seen.assert_flew("yellow", node);
         assert!(seen.payloads.iter().any(|(contents, _)| *contents == Contents::Hashes));
         take(&mut tab, Offer::ShowTrees);
-        assert_eq!(tab.model().layout.view, ViewKind::Merkle);
+        assert_eq!(tab.model().layout.view(), ViewKind::Merkle);
         assert_says(tab.caption(), "had the newer “colour”. Only 1 key of this range was sent.");
     }
 }

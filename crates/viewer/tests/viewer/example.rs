@@ -340,7 +340,7 @@ fn a_text_in_the_address_runs_and_is_stored_beside_the_draft() {
     tab.enter("?text=x%20%3D%20%C3%A4%0AAnn%20reads%20x&lens=versions");
     assert_eq!(&*editor(&tab).text, "x = ä\nAnn reads x");
     assert_eq!(editor(&tab).answers[0].text, "ä");
-    assert_eq!(tab.model().layout.view, ViewKind::Versions);
+    assert_eq!(tab.model().layout.view(), ViewKind::Versions);
     for changed in ["Ben reads y", "Cy reads z"] {
         type_in(&mut tab, changed);
         tab.wait_ms(2_000);

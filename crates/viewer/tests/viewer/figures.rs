@@ -3,9 +3,9 @@
 use ringside_lab::Anomaly;
 use ringside_lab::format::share_beside_limit;
 use ringside_lab::scenario::Workload;
+use ringside_lab::story::Picture;
 use ringside_lab::{Command, Duration};
 use ringside_viewer::drawing::scene::Size;
-use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::views::staleness::NodeColumn;
 use ringside_viewer::views::staleness::picture::Chart;
@@ -78,7 +78,7 @@ fn a_phase_has_the_median_and_the_worst_age_of_its_stale_reads() {
 #[test]
 fn an_alert_names_the_partition_and_then_the_repair_that_clears_it() {
     let mut tab = after_ten_seconds();
-    tab.send(LayoutMessage::ShowChart(StalenessChart::Slos));
+    tab.send(LayoutMessage::ShowPicture(Picture::Slos));
     tab.click_partition();
     for _ in 0..3 {
         tab.play_for_ms(5_000);
@@ -98,7 +98,7 @@ fn nodes_shows_the_sides_and_who_serves_stale_reads() {
     let mut tab = after_ten_seconds();
     tab.click_partition();
     tab.play_for_ms(10_000);
-    tab.send(LayoutMessage::ShowChart(StalenessChart::Nodes));
+    tab.send(LayoutMessage::ShowPicture(Picture::Nodes));
     let ViewFrame::Nodes(table) = &tab.model().snapshot.view_frame else { panic!("no table") };
     for row in &table.rows {
         assert!(

@@ -1,8 +1,8 @@
 //! The first five minutes: what a newcomer sees who only ever clicks the filled button.
 
+use ringside_lab::story::Picture;
 use ringside_lab::views::ring::all_keys::Access;
 use ringside_lab::{Command, Duration};
-use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::motion::Motion;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;
@@ -74,7 +74,7 @@ fn the_filled_button_shows_all_five_animations_in_one_run() {
     up_to_the_conflict(&mut tab);
 
     assert!(click(&mut tab, Offer::CompareClocks).contains(&Motion::Comparison));
-    assert_eq!(tab.model().layout.view, ViewKind::Versions);
+    assert_eq!(tab.model().layout.view(), ViewKind::Versions);
     assert_says(tab.caption(), "are concurrent");
     assert!(click(&mut tab, Offer::Merge).iter().any(|motion| matches!(motion, Motion::Birth(_))));
     assert_eq!(tab.values_at(A), tab.values_at(C));
@@ -90,8 +90,8 @@ fn the_filled_button_shows_all_five_animations_in_one_run() {
     assert_says(tab.caption(), "had the newer “colour”");
 
     let [few, _] = click_under_traffic(&mut tab, Offer::StartTraffic);
-    assert_eq!(tab.model().layout.view, ViewKind::Staleness);
-    assert_eq!(tab.model().layout.staleness_chart, StalenessChart::OverTime);
+    assert_eq!(tab.model().layout.view(), ViewKind::Staleness);
+    assert_eq!(tab.model().layout.chart(), Picture::OverTime);
     let [many, _] = click_under_traffic(&mut tab, Offer::ChangeR(2, 1));
     assert!(many > 2 * few, "{few}, {many}");
     assert_says(tab.caption(), "Stale reads rose");
@@ -121,7 +121,7 @@ fn the_remote_follows_the_steps_without_waiting_and_never_opens_the_course() {
         let mut views = Vec::new();
         for _ in 0..40 {
             tab.send(NEXT);
-            views.push(tab.model().layout.view);
+            views.push(tab.model().layout.view());
         }
         views.dedup();
         let seen = [ViewKind::Versions, ViewKind::Merkle, ViewKind::Staleness, ViewKind::Ring];
@@ -135,7 +135,7 @@ fn another_action_ends_the_steps_and_undo_returns_to_each_of_them() {
     let mut tab = at_first_answer(Browser::default());
     click(&mut tab, Offer::ChangeR(1, 2));
     while let Some(step) = filled(&tab).filter(|offer| *offer != Offer::FirstLesson) {
-        let view = tab.model().layout.view;
+        let view = tab.model().layout.view();
         tab.send(Command::Crash(A));
         assert!(tab.model().prompt().is_none() && tab.model().leading_mode.is_none(), "{step:?}");
         tab.look(ViewKind::Gossip);
@@ -144,7 +144,7 @@ fn another_action_ends_the_steps_and_undo_returns_to_each_of_them() {
             // The opening leaves the view to the user.
             tab.look(view);
         }
-        assert_eq!(tab.model().layout.view, view);
+        assert_eq!(tab.model().layout.view(), view);
         tab.wait_until(|model| model.snapshot.has_filled_offer);
         click(&mut tab, step);
     }
@@ -164,7 +164,7 @@ fn undo_and_the_back_key_take_back_one_step_with_its_view_also_after_a_reload() 
             (
                 filled(tab),
                 tab.moment(),
-                tab.model().layout.view,
+                tab.model().layout.view(),
                 tab.model().layout.shows_all_keys(),
             )
         };

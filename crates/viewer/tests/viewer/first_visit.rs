@@ -57,7 +57,7 @@ fn the_logo_plays_the_opening_again() {
     tab.look(ViewKind::Versions);
     tab.send(RunMessage::ReplayOpening);
     assert_eq!(
-        (tab.model().layout.view, tab.model().leading_mode),
+        (tab.model().layout.view(), tab.model().leading_mode),
         (ViewKind::Ring, Some(GuideKind::Opening))
     );
     tab.wait_until(|model| model.snapshot.opening == Some(OpeningStage::Answered));

@@ -2,12 +2,12 @@
 
 use ringside_lab::scenario::{Clock, Skew};
 use ringside_lab::settings::{Ask, Order};
+use ringside_lab::story::Picture;
 use ringside_lab::views::staleness::one_write::WriteFate;
 use ringside_lab::{Command, Duration};
 use ringside_viewer::drawing::scene::{Paint, Rect, Scene, Shape, Size};
 use ringside_viewer::pictures::moving_layer_of;
 use ringside_viewer::runs::navigation::RunMessage;
-use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::tokens::TokenChoice;
 use ringside_viewer::state::view::ViewKind;
@@ -119,7 +119,7 @@ fn a_read_that_misses_two_writes_counts_its_age_from_the_first() {
 fn stale_reads_of_writes_that_are_not_plotted_are_counted() {
     let mut tab = under_traffic(1, 1, 1);
     tab.look(ViewKind::Staleness);
-    tab.send(LayoutMessage::ShowChart(StalenessChart::AfterWrite));
+    tab.send(LayoutMessage::ShowPicture(Picture::AfterWrite));
     tab.click_partition();
     tab.play_for_ms(25_000);
     tab.send(Command::Heal);
@@ -133,7 +133,7 @@ fn stale_reads_of_writes_that_are_not_plotted_are_counted() {
 fn both_plots_share_their_time_axis_and_a_larger_w_shrinks_no_scale() {
     let mut tab = under_traffic(1, 1, 1);
     tab.look(ViewKind::Staleness);
-    tab.send(LayoutMessage::ShowChart(StalenessChart::AfterWrite));
+    tab.send(LayoutMessage::ShowPicture(Picture::AfterWrite));
     let mut last_lengths = Vec::new();
     let tops = [1, 2, 3].map(|w| {
         tab.set_quorum(3, 1, w);
@@ -158,7 +158,7 @@ fn both_plots_share_their_time_axis_and_a_larger_w_shrinks_no_scale() {
 fn the_windows_of_the_last_w_never_stand_under_the_name_of_the_next() {
     let mut tab = free_play();
     tab.look(ViewKind::Staleness);
-    tab.send(LayoutMessage::ShowChart(StalenessChart::AfterWrite));
+    tab.send(LayoutMessage::ShowPicture(Picture::AfterWrite));
     tab.send(Message::SwitchTraffic(true));
     assert!(plot_with(&mut tab, 1, 1).windows.lengths.len() > 100);
     tab.play();
@@ -174,7 +174,7 @@ fn an_alert_names_a_crashed_node_if_reads_have_no_spare_vote() {
     let mut tab = under_traffic(1, 2, 2);
     tab.change_settings(|settings| settings.quorum.ask = Ask::Quorum);
     tab.look(ViewKind::Staleness);
-    tab.send(LayoutMessage::ShowChart(StalenessChart::Slos));
+    tab.send(LayoutMessage::ShowPicture(Picture::Slos));
     tab.send(Command::Crash(A));
     tab.play_for_ms(20_000);
     assert_says(tab.caption(), "Likely cause: A down.");

@@ -2,13 +2,14 @@
 
 use std::assert_matches;
 
+use ringside_lab::story::Picture;
 use ringside_lab::{Command, NodeId};
 use ringside_teaching::lesson::{Cause, Guess, INCIDENTS, built_in};
 use ringside_test_size::one_in;
 use ringside_viewer::modes::incident::screen::IncidentScreen;
 use ringside_viewer::modes::lesson::{IncidentMessage, LessonMessage};
 use ringside_viewer::runs::navigation::RunMessage;
-use ringside_viewer::state::layout::{ReviewPage, StalenessChart};
+use ringside_viewer::state::layout::ReviewPage;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::views::staleness::NodeColumn;
 use ringside_viewer::{LayoutMessage, SelectionMessage, Shortcut, ViewFrame};
@@ -82,7 +83,7 @@ fn each_incident_pages_and_can_be_solved_from_its_address() {
         );
         tab.send(LessonMessage::Incident(IncidentMessage::ReplayOnRing));
         tab.wait_ms(500);
-        assert!(!tab.model().guide.is_in_incident() && tab.model().layout.view == ViewKind::Ring);
+        assert!(!tab.model().guide.is_in_incident() && tab.model().layout.view() == ViewKind::Ring);
         assert_eq!(tab.now().as_us() + 1_000_000, diagnosis.at.as_us());
         tab.back();
         assert!(screen(&mut tab).is_under_control, "{name}");
@@ -95,7 +96,7 @@ fn a_wrong_diagnosis_gets_evidence_and_a_wrong_action_runs() {
     tab.wait_ms(1_000);
     let goals = tab.model().snapshot.lesson.as_ref().expect("an incident").goals.clone();
     assert!(!goals[0].is_met && goals[3].is_met, "requests fail, and R + W > N holds: {goals:?}");
-    tab.send(LayoutMessage::ShowChart(StalenessChart::Nodes));
+    tab.send(LayoutMessage::ShowPicture(Picture::Nodes));
     let ViewFrame::Nodes(table) = screen(&mut tab).chart else { panic!("no table") };
     assert!(table.rows.iter().all(|row| row.status == "up"), "only a panel has suspicions");
     assert_says(diagnose(&mut tab, Cause::Overload, C).1, "0 messages waited at C.");
@@ -148,9 +149,9 @@ fn the_review_is_a_postmortem_and_survives_a_reload() {
     tab.reload();
     let reloaded = screen(&mut tab).review.expect("a review");
     assert_eq!((reloaded.steps, reloaded.still_open), (review.steps, review.still_open));
-    tab.send(LayoutMessage::ShowChart(StalenessChart::Slos));
+    tab.send(LayoutMessage::ShowPicture(Picture::Slos));
     assert_matches!(screen(&mut tab).chart, ViewFrame::Strips(chart) if chart.time.from == 0.0);
-    tab.send(LayoutMessage::ShowChart(StalenessChart::Nodes));
+    tab.send(LayoutMessage::ShowPicture(Picture::Nodes));
     let ViewFrame::Nodes(table) = screen(&mut tab).chart else { panic!("no table") };
     let marked = table.rows.iter().flat_map(|row| &row.cells).filter(|cell| cell.is_marked);
     assert_eq!(marked.map(|cell| &cell.figure).collect::<Vec<_>>(), ["100%"]);
@@ -200,7 +201,7 @@ fn the_link_to_a_leaders_incident_waits_for_its_file() {
 #[test]
 fn the_review_names_the_node_at_which_the_errors_show() {
     let mut tab = Browser::default().open("?lesson=error-pages");
-    tab.send(LayoutMessage::ShowChart(StalenessChart::Nodes));
+    tab.send(LayoutMessage::ShowPicture(Picture::Nodes));
     let ViewFrame::Nodes(table) = screen(&mut tab).chart else { panic!("no table") };
     let row = table.rows.iter().find(|row| row.cells[table.column as usize].figure.ends_with('%'));
     let lesson = built_in("error-pages").expect("an incident").expect("it is valid");

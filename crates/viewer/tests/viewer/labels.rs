@@ -1,9 +1,9 @@
 //! The labels, tiles and captions around the picture say what has happened, and all of it.
 
 use ringside_lab::settings::Order;
+use ringside_lab::story::Picture;
 use ringside_lab::{Command, Person};
 use ringside_viewer::pictures::moving_layer_of;
-use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::ViewKind;
@@ -89,7 +89,7 @@ fn a_key_that_moves_in_a_join_is_no_hint() {
 fn one_request_makes_no_node_slow() {
     let mut tab = Tab::first_visit();
     tab.look(ViewKind::Staleness);
-    tab.send(LayoutMessage::ShowChart(StalenessChart::Nodes));
+    tab.send(LayoutMessage::ShowPicture(Picture::Nodes));
     for _ in 0..20 {
         tab.wait_ms(500);
         assert!(!tab.caption().contains("slowly"), "{}", tab.caption());
@@ -196,7 +196,7 @@ fn an_alert_shows_only_in_the_other_charts_and_only_under_traffic() {
     tab.look(ViewKind::Ring);
     assert_eq!(tab.model().snapshot.alert, None);
     tab.look(ViewKind::Staleness);
-    tab.send(LayoutMessage::ShowChart(StalenessChart::Slos));
+    tab.send(LayoutMessage::ShowPicture(Picture::Slos));
     assert_eq!(tab.model().snapshot.alert, None);
 }
 

@@ -1,9 +1,9 @@
 //! One lecture of twenty steps on one run, and the side paths on which a class could lose its thread.
 
 use ringside_lab::pace::next_change_before_rest;
+use ringside_lab::story::Picture;
 use ringside_lab::{Command, NodeId, Person};
 use ringside_viewer::runs::navigation::RunMessage;
-use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::tokens::TokenChoice;
@@ -107,7 +107,7 @@ fn go_on_under_traffic(tab: &mut Tab) {
     tab.set_quorum(3, 2, 2);
     tab.play_for_ms(6_000);
     assert_says(tiles(tab), ": 0% stale");
-    tab.send(LayoutMessage::ShowChart(StalenessChart::Slos));
+    tab.send(LayoutMessage::ShowPicture(Picture::Slos));
     assert_says(tab.caption(), "No read has been stale for 6 s.");
     assert_says(tab.caption(), "no alert is left by about");
     tab.look(ViewKind::Ring);

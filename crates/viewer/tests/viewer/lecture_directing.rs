@@ -1,13 +1,13 @@
 //! What a lecture's step shows: her words, Show, Highlight, its panel, and slides.
 
-use ringside_lab::story::{Percentile, RingDetail};
+use ringside_lab::story::{Percentile, Picture, RingDetail};
 use ringside_lab::{BUILT_IN, Command, NodeId};
 use ringside_teaching::lesson::{LESSONS, built_in};
 use ringside_viewer::drawing::scene::{Scene, Shape, Size};
 use ringside_viewer::modes::example::ExampleMessage;
 use ringside_viewer::modes::lecture::{LectureChange, LectureMessage, Slide};
 use ringside_viewer::runs::navigation::{RunMessage, StoryMessage};
-use ringside_viewer::state::layout::{SidePanel, StalenessChart};
+use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::lecture::Stop;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::tokens::TokenChoice;
@@ -136,7 +136,7 @@ fn a_step_under_traffic_keeps_its_row_and_its_percentile_after_a_detour() {
     tab.add_step("");
     tab.send(Message::SwitchTraffic(true));
     tab.look(ViewKind::Staleness);
-    tab.send(LayoutMessage::ShowChart(StalenessChart::OverTime));
+    tab.send(LayoutMessage::ShowPicture(Picture::OverTime));
     tab.wait_ms(3_000);
     tab.add_step("");
     highlight(&mut tab, "latency");

@@ -188,7 +188,7 @@ fn words_that_are_typed_over_another_picture_keep_that_picture() {
     tab.send(LectureMessage::GoTo(SECOND));
     tab.send(LectureMessage::Present(Stop { part: 0, step: 3 }));
     assert!(
-        tab.model().layout.view == ViewKind::Merkle
+        tab.model().layout.view() == ViewKind::Merkle
             && tab.caption().starts_with("Two equal trees.")
     );
 }

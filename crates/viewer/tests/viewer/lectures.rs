@@ -2,6 +2,7 @@
 
 use std::assert_matches;
 
+use ringside_lab::story::Picture;
 use ringside_lab::{Command, Duration, NodeId};
 use ringside_teaching::course::unit_names;
 use ringside_teaching::lecture::Lecture;
@@ -12,7 +13,6 @@ use ringside_viewer::modes::lecture::{
     plan,
 };
 use ringside_viewer::runs::navigation::RunMessage;
-use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::lecture::Stop;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;
@@ -213,7 +213,7 @@ fn a_request_for_another_key_begins_with_that_keys_walk() {
 fn traffic_plays_for_five_seconds_after_each_action_and_before_the_step() {
     let mut tab = Tab::with_new_lecture();
     tab.look(ViewKind::Staleness);
-    tab.send(LayoutMessage::ShowChart(StalenessChart::OverTime));
+    tab.send(LayoutMessage::ShowPicture(Picture::OverTime));
     tab.add_step("");
     tab.send(Message::SwitchTraffic(true));
     tab.wait_ms(20_000);

@@ -38,7 +38,7 @@ fn tap_everything_else(tab: &mut Tab, question: &Question) {
             tab.caption(),
             stage(&tab.model()),
             tab.model().layout.panel,
-            tab.model().layout.view,
+            tab.model().layout.view(),
             tab.model().selection.key.clone(),
         )
     };

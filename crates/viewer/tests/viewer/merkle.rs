@@ -176,7 +176,7 @@ fn forty_differing_keys_open_two_paths_at_most() {
 #[test]
 fn the_story_shows_its_own_exchange_from_the_roots_down() {
     let mut tab = Browser::default().open("?scenario=anti-entropy");
-    tab.wait_until(|model| model.layout.view == ViewKind::Merkle);
+    tab.wait_until(|model| model.layout.view() == ViewKind::Merkle);
     let seen = watch_repair(&mut tab);
     for level in 1..6 {
         assert!(

@@ -1,10 +1,11 @@
 //! Nothing that the user has made is lost: her run during a replay, her actions after a reload, her texts and her progress.
 
+use ringside_lab::story::Picture;
 use ringside_lab::{Command, Person};
 use ringside_viewer::modes::example::ExampleMessage;
 use ringside_viewer::modes::lesson::LessonMessage;
 use ringside_viewer::runs::navigation::{RunMessage, StoryMessage};
-use ringside_viewer::state::layout::{ChartSpan, StalenessChart};
+use ringside_viewer::state::layout::ChartSpan;
 use ringside_viewer::state::notice::NoticeAction;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::storage::StorageKey;
@@ -99,7 +100,7 @@ fn a_reload_keeps_the_form_and_undo() {
     tab.send(FormMessage::SetCoordinator(Some(D)));
     tab.send(FormMessage::SetValue("a b, c; d%".to_owned()));
     tab.look(ViewKind::Staleness);
-    tab.send(LayoutMessage::ShowChart(StalenessChart::OverTime));
+    tab.send(LayoutMessage::ShowPicture(Picture::OverTime));
     tab.send(LayoutMessage::SetChartSpan(ChartSpan::WholeRun));
     let mut reopened = reopen(&mut tab).expect("the run has an address");
     assert_eq!(reopened.model().layout.chart_span, ChartSpan::WholeRun);

@@ -36,7 +36,7 @@ pub(crate) fn scene_texts(scene: &Scene) -> Vec<String> {
 #[track_caller]
 pub(crate) fn assert_readable(tab: &Tab, context: &str) {
     for size in SIZES {
-        let context = format!("{context}, {:?}, {} wide", tab.model().layout.view, size.width);
+        let context = format!("{context}, {:?}, {} wide", tab.model().layout.view(), size.width);
         let scene = scene_of(&tab.viewer, size).unwrap_or_else(|| panic!("{context}: no picture"));
         assert_no_text_is_hidden(&scene, &context);
         assert_has_few_words(&scene, &context);

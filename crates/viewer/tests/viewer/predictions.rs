@@ -5,11 +5,11 @@ use proptest::sample::select;
 use ringside_lab::Lab;
 use ringside_lab::format::percent;
 use ringside_lab::pbs::Prediction;
+use ringside_lab::story::Picture;
 use ringside_lab::views::staleness::model_parameters;
 use ringside_planning::compare::QuorumChoice;
 use ringside_planning::report::{ReportFormat, Subject, report};
 use ringside_test_size::large_size;
-use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::worker::WorkerKind;
@@ -51,7 +51,7 @@ fn after_a_write(scenario: &Value) -> Tab {
 
 fn show_after_a_write(tab: &mut Tab) {
     tab.look(ViewKind::Staleness);
-    tab.send(LayoutMessage::ShowChart(StalenessChart::AfterWrite));
+    tab.send(LayoutMessage::ShowPicture(Picture::AfterWrite));
 }
 
 /// Returns the chance of a fresh read right after a write, with the seed that all predictions use.

@@ -48,12 +48,12 @@ fn her_words_lead_each_line_but_never_give_an_answer_away() {
     assert_eq!(row(&tab), ("Stale · 0 of 2".into(), NextStep::Step));
     play_line(&mut tab);
     assert_eq!(
-        (lines(&tab).0, tab.model().layout.view),
+        (lines(&tab).0, tab.model().layout.view()),
         ("C misses it.".into(), ViewKind::Messages)
     );
     assert!(lines(&tab).1.starts_with("Ann writes x = new"));
     play_line(&mut tab);
-    assert_eq!((row(&tab).1, tab.model().layout.view), (NextStep::Answer, ViewKind::Versions));
+    assert_eq!((row(&tab).1, tab.model().layout.view()), (NextStep::Answer, ViewKind::Versions));
     assert!(!tab.caption().contains("Old!"));
     tab.send(NEXT);
     assert!(!tab.caption().contains("Old!"), "the read is still under way");
@@ -63,7 +63,7 @@ fn her_words_lead_each_line_but_never_give_an_answer_away() {
         ("Old!".into(), ("Stale · 2 of 2".into(), NextStep::End))
     );
     tab.send(PREVIOUS);
-    assert_eq!(tab.model().layout.view, ViewKind::Messages);
+    assert_eq!(tab.model().layout.view(), ViewKind::Messages);
 }
 
 #[test]
@@ -112,8 +112,8 @@ fn a_link_that_is_copied_while_presenting_opens_in_present() {
         play_line(&mut tab);
         let other = Browser::default().open(&tab.share());
         assert_eq!(
-            (other.caption(), row(&other), other.model().layout.view),
-            (tab.caption(), row(&tab), tab.model().layout.view)
+            (other.caption(), row(&other), other.model().layout.view()),
+            (tab.caption(), row(&tab), tab.model().layout.view())
         );
     }
 }

@@ -22,7 +22,7 @@ fn shown_step(tab: &mut Tab) -> impl PartialEq + std::fmt::Debug + use<> {
     });
     let model = tab.model();
     let story = model.guide.story().expect("a story");
-    (story.step_index(), story.phase(), tab.caption(), model.layout.view, tab.now())
+    (story.step_index(), story.phase(), tab.caption(), model.layout.view(), tab.now())
 }
 
 fn at_second_step(name: &str) -> Tab {

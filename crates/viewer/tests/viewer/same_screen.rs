@@ -30,7 +30,7 @@ pub(crate) fn screen(tab: &Tab, has_walk: bool) -> Vec<(&'static str, String)> {
     let snapshot = &model.snapshot;
     // The figures of Twins include the future of a rewound run, but only if the view was open then.
     let counts_future =
-        model.layout.view == ViewKind::Twins && snapshot.position.furthest > tab.now();
+        model.layout.view() == ViewKind::Twins && snapshot.position.furthest > tab.now();
     let caption = match &model.caption {
         ShownCaption::Picture(_) if has_walk || counts_future => String::new(),
         // The whole caption may have a remark or a timed headline.
@@ -68,7 +68,7 @@ pub(crate) fn screen(tab: &Tab, has_walk: bool) -> Vec<(&'static str, String)> {
     vec![
         ("the moment", format!("{:?}", tab.moment())),
         ("the place", format!("{:?}", model.guide.place())),
-        ("the view", format!("{:?} {}", model.layout.view, model.layout.shows_all_keys())),
+        ("the view", format!("{:?} {}", model.layout.view(), model.layout.shows_all_keys())),
         ("the caption", caption),
         ("the offers", format!("{:?} {:?}", model.prompt(), lasting_offers(tab))),
         ("the form", format!("{:?}", model.form)),
@@ -176,7 +176,7 @@ pub(crate) fn reopen(tab: &mut Tab) -> Option<Tab> {
 
 fn has_walk(tab: &Tab) -> bool {
     tab.model().snapshot.offers.contains(&Offer::WatchAgain)
-        && tab.model().layout.view == ViewKind::Ring
+        && tab.model().layout.view() == ViewKind::Ring
 }
 
 /// Checks the law, and that a message leads to the same screen in both tabs. Returns whether the message has started time.

@@ -56,9 +56,9 @@ fn the_key_of_a_view_opens_it_and_leads_back_to_the_ring() {
     let mut tab = Tab::quiet();
     for view in ViewKind::ALL {
         tab.send(Shortcut::ShowView(view));
-        assert_eq!(tab.model().layout.view, view);
+        assert_eq!(tab.model().layout.view(), view);
         tab.send(Shortcut::ShowView(view));
-        assert_eq!(tab.model().layout.view, ViewKind::Ring);
+        assert_eq!(tab.model().layout.view(), ViewKind::Ring);
     }
 }
 

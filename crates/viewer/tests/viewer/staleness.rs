@@ -6,11 +6,10 @@ use ringside_lab::format::share_beside_limit;
 use ringside_lab::scenario::Workload;
 use ringside_lab::settings::ReadRepair;
 use ringside_lab::slo::Severity;
-use ringside_lab::story::opening;
+use ringside_lab::story::{Picture, opening};
 use ringside_lab::{
     Anomaly, Command, Duration, EntryKind, Focus, Outcome, Response, Scenario, Settings,
 };
-use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::views::staleness::strips::{Mark, Strip, Strips};
@@ -31,7 +30,7 @@ const OLDEST_WRITE: usize = 4;
 pub(crate) fn with_traffic() -> Tab {
     let mut tab = Tab::first_visit();
     tab.look(ViewKind::Staleness);
-    assert_eq!(tab.model().layout.staleness_chart, StalenessChart::OneWrite);
+    assert_eq!(tab.model().layout.chart(), Picture::OneWrite);
     take(&mut tab, Offer::StartTraffic);
     tab
 }
@@ -127,7 +126,7 @@ fn the_chart_keeps_a_point_for_each_second_of_a_long_run() {
 #[test]
 fn a_partition_raises_alerts_in_the_chart_of_the_slos() {
     let mut tab = with_traffic();
-    tab.send(LayoutMessage::ShowChart(StalenessChart::Slos));
+    tab.send(LayoutMessage::ShowPicture(Picture::Slos));
     tab.click_partition();
     tab.wait_ms(20_000);
     let chart = chart(&tab);
@@ -146,8 +145,8 @@ fn the_figures_agree_with_the_caption_before_during_and_after_a_partition() {
     let watch = |tab: &mut Tab, seconds: u32| {
         for _ in 0..seconds {
             tab.wait_ms(1_000);
-            for chart in [StalenessChart::Slos, StalenessChart::Nodes, StalenessChart::OverTime] {
-                tab.send(LayoutMessage::ShowChart(chart));
+            for chart in [Picture::Slos, Picture::Nodes, Picture::OverTime] {
+                tab.send(LayoutMessage::ShowPicture(chart));
                 every_view_caption_agrees_with_its_picture(&tab.model());
                 check_chart(tab);
             }
@@ -228,7 +227,7 @@ fn a_stale_read_after_a_switch_to_overlapping_quorums_is_blamed_on_earlier_write
 #[test]
 fn ages_climb_until_the_partition_heals() {
     for mut tab in seeded(1, 1) {
-        tab.send(LayoutMessage::ShowChart(StalenessChart::Slos));
+        tab.send(LayoutMessage::ShowPicture(Picture::Slos));
         tab.send(Message::SwitchMechanism(Mechanism::AntiEntropy, true));
         tab.click_partition();
         for least_ms in [7e3, 17e3, 27e3] {
@@ -354,7 +353,7 @@ fn the_convergence_alert_fires_and_clears_within_two_minutes() {
     tab.send(Message::SwitchMechanism(Mechanism::AntiEntropy, true));
     tab.send(Message::SwitchTraffic(true));
     tab.look(ViewKind::Staleness);
-    tab.send(LayoutMessage::ShowChart(StalenessChart::Slos));
+    tab.send(LayoutMessage::ShowPicture(Picture::Slos));
     tab.wait_ms(5_000);
     assert_says(tab.caption(), "It counts stale reads from before this chart.");
     tab.wait_ms(12_000);
@@ -412,7 +411,7 @@ fn stale_replicas_are_counted_without_traffic_too() {
     tab.take(Offer::LoseWrite);
     tab.wait_ms(8_000);
     tab.look(ViewKind::Staleness);
-    tab.send(LayoutMessage::ShowChart(StalenessChart::OverTime));
+    tab.send(LayoutMessage::ShowPicture(Picture::OverTime));
     assert_says(tab.caption(), "There is no traffic.");
     let ViewFrame::Strips(chart) = &tab.model().snapshot.view_frame else { panic!("no chart") };
     assert_eq!(chart.strips[3].lines[0].figure(), "1");

@@ -122,7 +122,7 @@ fn the_user_can_look_around_and_continue_the_story() {
     tab.look(ViewKind::Messages);
     assert_eq!((phase(&tab), tab.model().playing), (Some(Phase::Suspended), true));
     tab.take(Offer::BackTo(GuideKind::Story));
-    assert_eq!((tab.model().layout.view, tab.model().playing), (ViewKind::Ring, false));
+    assert_eq!((tab.model().layout.view(), tab.model().playing), (ViewKind::Ring, false));
 }
 
 #[test]

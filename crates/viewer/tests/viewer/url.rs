@@ -39,7 +39,7 @@ fn the_url_holds_the_run_and_its_view_without_a_new_history_entry() {
     assert_eq!(other.moment(), tab.moment());
     let model = other.model();
     assert_eq!(
-        (model.playing, model.layout.view, model.form.key.as_str()),
+        (model.playing, model.layout.view(), model.form.key.as_str()),
         (false, ViewKind::Versions, "note")
     );
     assert_eq!(other.operation().request, tab.operation().request);

@@ -39,7 +39,7 @@ fn close_panel(tab: &mut Tab) {
 
 fn open_view_and_panel(tab: &Tab) -> (ViewKind, Option<SidePanel>) {
     let layout = tab.model().layout;
-    (layout.view, layout.panel)
+    (layout.view(), layout.panel)
 }
 
 #[test]
@@ -127,7 +127,7 @@ fn the_next_step_of_a_story_closes_the_card_and_shows_its_own_view() {
     click_why(&mut tab);
     tab.send(Shortcut::RemoteKey { forward: true });
     tab.wait_until(|model| model.layout.panel.is_none());
-    assert_eq!(tab.model().layout.view, ViewKind::Ring);
+    assert_eq!(tab.model().layout.view(), ViewKind::Ring);
 }
 
 #[test]
@@ -136,7 +136,7 @@ fn a_lesson_continues_after_the_card_is_closed() {
     go_to_question(&mut tab);
     tab.send(LessonMessage::Next);
     tab.wait_until(|model| stage(model) == Some(QuestionStage::Explain));
-    let view = tab.model().layout.view;
+    let view = tab.model().layout.view();
     click_why(&mut tab);
     close_panel(&mut tab);
     assert_eq!(open_view_and_panel(&tab), (view, None));

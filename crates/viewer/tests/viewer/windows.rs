@@ -3,12 +3,12 @@
 use std::assert_matches;
 use std::rc::Rc;
 
+use ringside_lab::story::Picture;
 use ringside_lab::timeline::{Among, CaseKind};
 use ringside_lab::views::staleness::one_write::{OneWrite, WriteFate};
 use ringside_lab::{Command, Duration};
 use ringside_viewer::drawing::scene::Size;
 use ringside_viewer::runs::navigation::RunMessage;
-use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::views::cases::CaseMessage;
@@ -49,7 +49,7 @@ fn the_stale_read_of_the_opening_lies_in_its_window() {
     tab.set_quorum(3, 1, 3);
     assert_says(tab.caption(), "The quorums have changed since this write.");
     tab.send(Message::SwitchTraffic(true));
-    assert_eq!(tab.model().layout.staleness_chart, StalenessChart::OverTime);
+    assert_eq!(tab.model().layout.chart(), Picture::OverTime);
 }
 
 #[test]
@@ -58,7 +58,7 @@ fn a_chart_that_an_address_has_chosen_stays_under_traffic() {
     tab.send(Message::SwitchTraffic(true));
     tab.play_for_ms(500);
     assert!(tab.cluster().workload.on);
-    assert_eq!(tab.model().layout.staleness_chart, StalenessChart::OneWrite);
+    assert_eq!(tab.model().layout.chart(), Picture::OneWrite);
 }
 
 fn without_repairs(r: u16, w: u16) -> Tab {
@@ -162,7 +162,7 @@ fn a_click_on_a_second_opens_a_stale_read_of_that_second_however_old() {
         tab.take(Offer::Back(ViewKind::Staleness));
         tab.wait_until(|model| model.seeking.is_none());
         assert!(tab.model().playing && tab.now() >= moment.0);
-        assert_eq!(tab.model().layout.staleness_chart, StalenessChart::OverTime);
+        assert_eq!(tab.model().layout.chart(), Picture::OverTime);
     }
 }
 
@@ -181,7 +181,7 @@ fn a_larger_w_shrinks_the_windows_and_a_larger_r_hides_them() {
         let mut tab = Tab::first_visit();
         tab.send(RunMessage::SetSeed(seed));
         tab.look(ViewKind::Staleness);
-        tab.send(LayoutMessage::ShowChart(StalenessChart::AfterWrite));
+        tab.send(LayoutMessage::ShowPicture(Picture::AfterWrite));
         tab.send(Message::SwitchTraffic(true));
         tab.set_speed("10");
         let plots = [(1, 2), (1, 1), (2, 1), (3, 1)].map(|(r, w)| plot_with(&mut tab, r, w));
@@ -207,7 +207,7 @@ fn a_larger_w_shrinks_the_windows_and_a_larger_r_hides_them() {
 #[test]
 fn each_red_dot_and_the_offer_lead_to_a_stale_read() {
     let mut tab = with_traffic();
-    tab.send(LayoutMessage::ShowChart(StalenessChart::AfterWrite));
+    tab.send(LayoutMessage::ShowPicture(Picture::AfterWrite));
     tab.set_speed("10");
     let plot = plot_with(&mut tab, 1, 1);
     for dot in plot.windows.reads.iter().filter(|read| read.is_stale).step_by(8) {
@@ -216,12 +216,10 @@ fn each_red_dot_and_the_offer_lead_to_a_stale_read() {
         assert!(read.request == dot.request && read.age >= Some(dot.delay));
         tab.take(Offer::Back(ViewKind::Staleness));
     }
-    assert_eq!(tab.model().layout.staleness_chart, StalenessChart::AfterWrite);
+    assert_eq!(tab.model().layout.chart(), Picture::AfterWrite);
     tab.take(Offer::Show(CaseKind::StaleRead));
     assert_matches!(shown_write(&mut tab).fate, WriteFate::Converged(_));
     assert_says(tab.caption(), "A stale read");
     tab.take(Offer::ShowWindows);
-    assert!(
-        tab.model().playing && tab.model().layout.staleness_chart == StalenessChart::AfterWrite
-    );
+    assert!(tab.model().playing && tab.model().layout.chart() == Picture::AfterWrite);
 }

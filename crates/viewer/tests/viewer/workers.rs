@@ -6,10 +6,11 @@ use std::rc::Rc;
 use ringside_lab::Instant;
 use ringside_lab::guarantees::Invariant;
 use ringside_lab::model_checking::{ModelCheckResult, Question};
+use ringside_lab::story::Picture;
 use ringside_planning::compare::QuorumChoice;
 use ringside_viewer::panels::find::{FindMessage, FindPhase};
 use ringside_viewer::runs::navigation::RunMessage;
-use ringside_viewer::state::layout::{SidePanel, StalenessChart};
+use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::worker::WorkerKind;
 use ringside_viewer::{BrowserMessage, LayoutMessage, Message, ViewModel};
@@ -89,7 +90,7 @@ fn a_proof_is_remembered() {
 fn the_prediction_follows_r() {
     let mut tab = Tab::scenario("latency-alone");
     tab.look(ViewKind::Staleness);
-    tab.send(LayoutMessage::ShowChart(StalenessChart::AfterWrite));
+    tab.send(LayoutMessage::ShowPicture(Picture::AfterWrite));
     let fresh_at_once = |model: &ViewModel| {
         Some(
             model
@@ -120,7 +121,7 @@ fn the_previous_curve_is_predicted_even_if_it_was_never_shown() {
     tab.play_for_ms(100);
     tab.set_quorum(3, 2, 1);
     tab.look(ViewKind::Staleness);
-    tab.send(LayoutMessage::ShowChart(StalenessChart::AfterWrite));
+    tab.send(LayoutMessage::ShowPicture(Picture::AfterWrite));
     tab.run_worker_until(WorkerKind::Predictor, |model| {
         model.snapshot.predictions.previous_curve.is_some()
     });
@@ -175,7 +176,7 @@ fn a_file_without_latencies_is_refused_with_its_line() {
     tab.drop_file("notes.txt", "hello");
     tab.run_worker_until(WorkerKind::LatencyReader, |model| model.notice.is_some());
     assert_says(tab.notice(), "notes.txt was not opened: line 1");
-    assert_eq!(tab.model().layout.view, ViewKind::Ring);
+    assert_eq!(tab.model().layout.view(), ViewKind::Ring);
 }
 
 #[test]
@@ -206,7 +207,7 @@ fn the_questions_of_a_stopped_worker_get_an_answer_and_can_be_asked_again() {
     let mut tab = Tab::scenario("latency-alone");
     tab.play_for_ms(100);
     tab.look(ViewKind::Staleness);
-    tab.send(LayoutMessage::ShowChart(StalenessChart::AfterWrite));
+    tab.send(LayoutMessage::ShowPicture(Picture::AfterWrite));
     tab.send(Message::WorkerStopped(WorkerKind::Predictor));
     assert_matches!(tab.model().snapshot.predictions.curve, Some(Err(_)));
     assert!(!tab.run_worker(WorkerKind::Predictor));

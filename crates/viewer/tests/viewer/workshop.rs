@@ -1,11 +1,11 @@
 //! The labs of the workshop give the figures that the leader's guide expects.
 
+use ringside_lab::story::Picture;
 use ringside_lab::views::staleness::ClusterChange;
 use ringside_lab::{Command, NodeId};
 use ringside_planning::compare::Situation;
 use ringside_viewer::guide::Phase;
 use ringside_viewer::panels::settings::{Control, SettingsMessage};
-use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{LayoutMessage, Mechanism, Message, TimeMessage};
 
@@ -29,7 +29,7 @@ fn after_story(name: &str) -> Tab {
 #[track_caller]
 fn expect(tab: &mut Tab, seconds: u64, row: &str, [low, high]: [u16; 2]) {
     tab.look(ViewKind::Staleness);
-    tab.send(LayoutMessage::ShowChart(StalenessChart::OverTime));
+    tab.send(LayoutMessage::ShowPicture(Picture::OverTime));
     tab.play_for_ms(1_000 * seconds);
     let chart = chart(tab);
     let strip = chart.strips.iter().find(|strip| strip.title == row).expect(row);

@@ -16,7 +16,7 @@ use super::text::ExampleText;
 use crate::browser::styles;
 use crate::panels::guarantees::model_checking::scope_details;
 use crate::runtime::Runtime;
-use crate::widgets::{Choice, Picture, Select, icon, read_more};
+use crate::widgets::{Choice, Icon, Select, icon, read_more};
 
 pub(super) const STYLES: &str = include_str!("../../../../static/styles/example.css");
 
@@ -63,7 +63,7 @@ pub(crate) fn example_panel(runtime: &Runtime, model: &ViewModel) -> Html {
                     if !frame.is_presenting {
                         { starters(runtime, frame) }
                         <button type="button" class="icon-button" aria-label={text!("Close the editor")}
-                            title={text!("Close the editor")} onclick={runtime.send_callback(ExampleMessage::Close)}>{ icon(Picture::Close) }</button>
+                            title={text!("Close the editor")} onclick={runtime.send_callback(ExampleMessage::Close)}>{ icon(Icon::Close) }</button>
                     }
                 </header>
                 <ExampleText frame={frame.clone()} />

@@ -10,7 +10,7 @@ use super::panel::STYLES;
 use super::text::ExampleText;
 use crate::browser::styles;
 use crate::runtime::Runtime;
-use crate::widgets::{Picture, icon};
+use crate::widgets::{Icon, icon};
 
 pub(crate) fn script_panel(runtime: &Runtime, model: &ViewModel) -> Html {
     styles::add(STYLES);
@@ -21,7 +21,7 @@ pub(crate) fn script_panel(runtime: &Runtime, model: &ViewModel) -> Html {
                 <h2>{ model.snapshot.step_row.as_ref().map_or(&model.scenario.title, |row| &row.title) }</h2>
                 <button type="button" class="link" onclick={runtime.send_callback(ExampleMessage::Present(false))}>{ text!("Edit") }</button>
                 <button type="button" class="icon-button" aria-label={text!("Close the panel")} title={text!("Close")}
-                    onclick={runtime.send_callback(LayoutMessage::ShowPanel(None))}>{ icon(Picture::Close) }</button>
+                    onclick={runtime.send_callback(LayoutMessage::ShowPanel(None))}>{ icon(Icon::Close) }</button>
             </header>
             <ExampleText frame={frame.clone()} />
         </section>

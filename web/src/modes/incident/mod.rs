@@ -82,7 +82,7 @@ fn body(runtime: &Runtime, model: &ViewModel) -> Option<Html> {
             if page != Some(ReviewPage::Lesson) {
                 <div class="incident-chart">
                     if page.is_none() {
-                        <div class="view-tools">{ chart_choice(runtime, &Guide::INCIDENT_CHARTS, model.layout.staleness_chart) }</div>
+                        <div class="view-tools">{ chart_choice(runtime, Guide::INCIDENT_CHARTS, model.layout.chart()) }</div>
                     }
                     { live_chart(&screen.chart, &model.layout, false, Highlight::default()) }
                 </div>

@@ -17,7 +17,7 @@ use super::words::{focus_words, on_typing};
 use super::{button, save_button, sharing_buttons};
 use crate::runtime::{Runtime, use_runtime};
 use crate::shell::{menu, menu_entry};
-use crate::widgets::{Picture, focus, icon, is_focus_lost, reveal};
+use crate::widgets::{Icon, focus, icon, is_focus_lost, reveal};
 
 /// The element ids of the menus.
 const PART_MENU: &str = "part-menu";
@@ -63,7 +63,7 @@ pub(super) fn Outline(OutlineProps { frame, is_typing_example }: &OutlineProps) 
                 <input type="text" dir="auto" value={lecture.title.clone()} maxlength={MAX_TITLE.to_string()} aria-label={text!("Title of the lecture")} disabled={is_outdated}
                     oninput={on_typing(&runtime, LectureChange::SetTitle)} />
                 <button type="button" class="icon-button" aria-label={text!("Close the outline")} title={text!("Close the outline")}
-                    onclick={runtime.send_callback(LectureMessage::Close)}>{ icon(Picture::Close) }</button>
+                    onclick={runtime.send_callback(LectureMessage::Close)}>{ icon(Icon::Close) }</button>
             </div>
             <div class="outline-actions">
                 <button type="button" class={(!is_outdated).then_some("primary")} disabled={is_outdated} aria-keyshortcuts="Alt+A A" title={text!("Add this moment to the lecture (A)")}
@@ -200,7 +200,7 @@ fn check_mark(needs_check: bool) -> Html {
 }
 
 fn menu_button(menu: &'static str, label: &'static str) -> Html {
-    html! { <button type="button" class="icon-button" aria-label={label} title={label} popovertarget={menu}>{ icon(Picture::More) }</button> }
+    html! { <button type="button" class="icon-button" aria-label={label} title={label} popovertarget={menu}>{ icon(Icon::More) }</button> }
 }
 
 fn part_menu(runtime: &Runtime, frame: &LectureFrame, on_rename: Callback<MouseEvent>) -> Html {

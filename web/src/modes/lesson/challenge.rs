@@ -14,7 +14,7 @@ use super::panel::{NEXT_ID, way_on};
 use crate::modes::name_field::name_field;
 use crate::panels::guarantees::model_checking::Proof;
 use crate::runtime::Runtime;
-use crate::widgets::{Picture, icon};
+use crate::widgets::{Icon, icon};
 
 /// Renders the hints and the task, or its grade once the run has been checked.
 pub(super) fn challenge(
@@ -183,9 +183,9 @@ fn counterexample(model: &ViewModel, challenge: &Challenge) -> Option<Html> {
 
 fn criterion(result: &CriterionVerdict, has_advice: bool) -> Html {
     let (picture, class, word) = if result.met {
-        (Picture::Fine, "is-met", text!("met: "))
+        (Icon::Fine, "is-met", text!("met: "))
     } else {
-        (Picture::Warning, "is-failed", text!("not met: "))
+        (Icon::Warning, "is-failed", text!("not met: "))
     };
     html! {
         <li {class}>

@@ -18,7 +18,7 @@ use super::question::{earlier_captions, question};
 use super::rules::rules;
 use crate::runs::export::open_file_button;
 use crate::runtime::Runtime;
-use crate::widgets::{Picture, icon, manual_link};
+use crate::widgets::{Icon, icon, manual_link};
 
 /// The element id of the button that leads on in a lesson.
 pub(super) const NEXT_ID: &str = "lesson-next";
@@ -79,7 +79,7 @@ fn heading(title: &str, position: &str, on_close: Callback<MouseEvent>) -> Html 
             </div>
             <button type="button" class="icon-button" aria-label={text!("End the lesson")}
                 title={text!("End the lesson")} onclick={on_close}>
-                { icon(Picture::Close) }
+                { icon(Icon::Close) }
             </button>
         </header>
     }

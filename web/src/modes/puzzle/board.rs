@@ -17,7 +17,7 @@ use yew::prelude::*;
 use super::screen::keep_focus;
 use crate::browser::resize_observer::ResizeWatcher;
 use crate::runtime::{Runtime, use_runtime};
-use crate::widgets::{Picture, icon, value_mark};
+use crate::widgets::{Icon, icon, value_mark};
 
 /// The size from which the board grows with its room.
 const USUAL: Size = Size { width: 620.0, height: 380.0 };
@@ -221,7 +221,7 @@ fn message(
         Contents::Siblings(one, other) => {
             html! { <>{ value_mark(one.as_str()) }{ value_mark(other.as_str()) }</> }
         }
-        Contents::Acknowledgement => icon(Picture::Tick),
+        Contents::Acknowledgement => icon(Icon::Tick),
         Contents::Question => "?".into(),
         _ => "–".into(),
     };

@@ -17,7 +17,7 @@ use crate::browser::styles;
 use crate::runtime::{Runtime, use_runtime};
 use crate::shell::{MAIN_MENU, main_menu, notices, share_button, teach_and_manual};
 use crate::views::picture::ScenePicture;
-use crate::widgets::{Picture, focus, icon, is_focus_lost, set_marks};
+use crate::widgets::{Icon, focus, icon, is_focus_lost, set_marks};
 
 const STYLES: &str = concat!(
     include_str!("../../../../static/styles/course.css"),
@@ -71,7 +71,7 @@ fn bar(runtime: &Runtime, model: &ViewModel, table: Option<&Table>) -> Html {
                 { button(text!("Runs"), runtime.send_callback(LayoutMessage::ShowDialog(Some(Dialog::Runs)))) }
             }
             { teach_and_manual(runtime) }
-            <button type="button" aria-label={text!("Menu")} popovertarget={MAIN_MENU}>{ icon(Picture::More) }</button>
+            <button type="button" aria-label={text!("Menu")} popovertarget={MAIN_MENU}>{ icon(Icon::More) }</button>
             { main_menu(runtime, model) }
         </header>
     }

@@ -19,7 +19,7 @@ use yew::prelude::*;
 use crate::browser::styles;
 use crate::runtime::Runtime;
 use crate::shell::{MAIN_MENU, main_menu, notices, teach_and_manual};
-use crate::widgets::{Picture, StartAtTop, icon, named_switch};
+use crate::widgets::{Icon, StartAtTop, icon, named_switch};
 
 /// Renders the whole screen.
 pub(crate) fn teach_screen(runtime: &Runtime, model: &ViewModel) -> Html {
@@ -41,7 +41,7 @@ pub(crate) fn teach_screen(runtime: &Runtime, model: &ViewModel) -> Html {
                 { button("", text!("Runs"), runtime.send_callback(LayoutMessage::ShowDialog(Some(Dialog::Runs)))) }
                 { button("", text!("Learn"), go_to(runtime, puzzle_address::ALL)) }
                 { teach_and_manual(runtime) }
-                <button type="button" aria-label={text!("Menu")} popovertarget={MAIN_MENU}>{ icon(Picture::More) }</button>
+                <button type="button" aria-label={text!("Menu")} popovertarget={MAIN_MENU}>{ icon(Icon::More) }</button>
                 { main_menu(runtime, model) }
             </header>
             <main tabindex="-1">{ page }</main>

@@ -16,7 +16,7 @@ use yew::prelude::*;
 
 use crate::panels::guarantees::model_checking::Proof;
 use crate::runtime::{Runtime, use_runtime};
-use crate::widgets::{Panel, Picture, client_text, icon, manual_link};
+use crate::widgets::{Icon, Panel, client_text, icon, manual_link};
 
 /// The props of `InvariantsPanel`.
 #[derive(PartialEq, Properties)]
@@ -100,12 +100,12 @@ fn no_key(selected: &str) -> &'static str {
 fn row(runtime: &Runtime, status: &InvariantStatus, props: &InvariantsPanelProps) -> Html {
     let invariant = status.invariant;
     let (class, picture, sign) = match status.outcome() {
-        Outcome::Kept => ("is-fine", Picture::Fine, text!("guaranteed, and held")),
-        Outcome::Broken => ("is-page", Picture::SevereAlert, text!("broken")),
+        Outcome::Kept => ("is-fine", Icon::Fine, text!("guaranteed, and held")),
+        Outcome::Broken => ("is-page", Icon::SevereAlert, text!("broken")),
         Outcome::HeldWithoutGuarantee => {
-            ("is-unknown", Picture::HeldWithoutGuarantee, text!("not guaranteed here"))
+            ("is-unknown", Icon::HeldWithoutGuarantee, text!("not guaranteed here"))
         }
-        Outcome::Undecided => ("is-warning", Picture::Unknown, text!("undecided")),
+        Outcome::Undecided => ("is-warning", Icon::Unknown, text!("undecided")),
     };
     html! {
         <li key={invariant.id()} class="invariant">

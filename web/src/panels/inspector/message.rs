@@ -8,7 +8,7 @@ use yew::prelude::*;
 use super::{STYLES, key_row};
 use crate::browser::styles;
 use crate::runtime::{Runtime, use_runtime};
-use crate::widgets::{Picture, client_text, icon, use_focus_inside};
+use crate::widgets::{Icon, client_text, icon, use_focus_inside};
 
 pub(crate) fn message_card(runtime: &Runtime, model: &ViewModel) -> Html {
     styles::add(STYLES);
@@ -51,7 +51,7 @@ fn Popup(PopupProps { subject, title, children }: &PopupProps) -> Html {
             <b>{ title }</b>
             { children.clone() }
             <button type="button" class="icon-button panel-close" aria-label={text!("Close")}
-                onclick={close.reform(|_| ())}>{ icon(Picture::Close) }</button>
+                onclick={close.reform(|_| ())}>{ icon(Icon::Close) }</button>
         </div>
     }
 }

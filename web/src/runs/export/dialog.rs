@@ -41,7 +41,7 @@ pub(crate) fn export_dialog(runtime: &Runtime, model: &ViewModel) -> Html {
                 { section(text!("Report"), text!("The settings, the measurements and the charts of this run, in English. With Twins open, it compares both runs."),
                     report_buttons(runtime, scenario)) }
                 { section(text!("Picture"), text!("The current view, or one of its charts."),
-                    html! { <PictureExport scenario={scenario.clone()} view={model.layout.view} /> }) }
+                    html! { <PictureExport scenario={scenario.clone()} view={model.layout.view()} /> }) }
                 { section(text!("Scenario"), text!("This run with your actions. Drop the file on the app to open it again."), scenario_button(runtime, scenario)) }
                 { fold(text!("For other tools: series, history and alert rules"), for_tools()) }
             }

@@ -83,13 +83,13 @@ fn main_subject(view: ViewKind) -> Option<Subject> {
 
 /// Whether the screen has a picture that can be saved.
 pub(crate) fn has_picture(model: &ViewModel) -> bool {
-    main_subject(model.layout.view).is_some()
+    main_subject(model.layout.view()).is_some()
 }
 
 /// Saves the picture of the open view as an SVG file.
 pub(crate) fn save_view(runtime: &Runtime) {
     let model = runtime.model();
-    if let Some(subject) = main_subject(model.layout.view) {
+    if let Some(subject) = main_subject(model.layout.view()) {
         let name = files::name(&model.scenario, ".svg");
         let saved = files::save_text(&name, SVG_TYPE, &export(runtime, &subject.element));
         notify_of_picture(runtime, &name, saved);
@@ -100,7 +100,7 @@ pub(crate) fn save_view(runtime: &Runtime) {
 pub(crate) fn save_view_as_png(runtime: &Runtime) -> Option<String> {
     let model = runtime.model();
     let name = files::name(&model.scenario, ".png");
-    let svg = export(runtime, &main_subject(model.layout.view)?.element);
+    let svg = export(runtime, &main_subject(model.layout.view())?.element);
     let runtime = runtime.clone();
     let file = name.clone();
     spawn_local(async move {
@@ -114,7 +114,8 @@ pub(crate) fn save_view_as_png(runtime: &Runtime) -> Option<String> {
 /// Returns the picture of the open view and the open panel as SVG documents, without any caption.
 pub(crate) fn pictures_for_handout(runtime: &Runtime) -> Vec<String> {
     let model = runtime.model();
-    let view = main_subject(model.layout.view).map(|subject| svg::export_cropped(&subject.element));
+    let view =
+        main_subject(model.layout.view()).map(|subject| svg::export_cropped(&subject.element));
     let panel =
         gloo::utils::document().query_selector(".side-panel:not(.lesson-card)").ok().flatten();
     let panel = panel.filter(|_| model.snapshot.example.is_none());

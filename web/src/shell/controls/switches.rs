@@ -10,7 +10,7 @@ use yew::prelude::*;
 
 use crate::runtime::Runtime;
 use crate::shell::focus_view;
-use crate::widgets::{Picture, described_switch, icon, named_switch};
+use crate::widgets::{Icon, described_switch, icon, named_switch};
 
 /// Renders the switches. Each turns on whatever its mechanism needs.
 pub(crate) fn switches(runtime: &Runtime, settings: &Settings) -> Html {
@@ -50,7 +50,7 @@ fn group_button(runtime: &Runtime, name: &str, message: LayoutMessage) -> Option
     let label = text!("Options of {name}");
     runtime.model().offers_settings().then(|| html! {
         <button type="button" class="icon-button switch-options" aria-label={label.clone()} title={label} onclick={runtime.send_callback(message)}>
-            { icon(Picture::Sliders) }
+            { icon(Icon::Sliders) }
         </button>
     })
 }

@@ -1,9 +1,10 @@
 //! The two menus in the bar of Stage.
 
+use ringside_lab::story::Picture;
 use ringside_language::text;
-use ringside_viewer::state::layout::{SidePanel, StalenessChart};
+use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::request_form::Verb;
-use ringside_viewer::state::view::{RingPictureKind, ViewKind};
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{LayoutMessage, ViewModel};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
@@ -27,46 +28,29 @@ pub(super) fn views(runtime: &Runtime, model: &ViewModel) -> Html {
                 {onclick}>{ title }</button>
         }
     };
-    let picture = |kind: RingPictureKind| {
-        let is_shown = layout.view == ViewKind::Ring && layout.ring_picture == kind;
-        let is_offered = kind != RingPictureKind::AllKeys || model.guide.allows_all_keys();
+    let picture = |picture: Picture| {
+        let is_offered = picture != Picture::AllKeys || model.guide.allows_all_keys();
         let title =
-            if kind == RingPictureKind::Ranges { text!("Ranges and load") } else { kind.title() };
-        is_offered
-            .then(|| entry(title, is_shown, runtime.send_callback(LayoutMessage::ShowRing(kind))))
+            if picture == Picture::Ranges { text!("Ranges and load") } else { picture.title() };
+        let show = runtime.send_callback(LayoutMessage::ShowPicture(picture));
+        is_offered.then(|| entry(title, layout.picture() == picture, show))
     };
-    let chart = |chart: StalenessChart| {
-        let is_shown = layout.view == ViewKind::Staleness && layout.staleness_chart == chart;
-        let runtime = runtime.clone();
-        let show = move |_| {
-            runtime.send(LayoutMessage::ShowView(ViewKind::Staleness));
-            runtime.send(LayoutMessage::ShowChart(chart));
-        };
-        entry(chart.title(), is_shown, show.into())
-    };
-    let other = |view: ViewKind| {
-        (![ViewKind::Ring, ViewKind::Staleness].contains(&view)).then(|| {
-            entry(
-                view.title(),
-                layout.view == view,
-                runtime.send_callback(LayoutMessage::ShowView(view)),
-            )
-        })
-    };
+    let grouped = [ViewKind::Ring, ViewKind::Staleness];
+    let others =
+        Picture::ALL.into_iter().filter(|picture| !grouped.contains(&ViewKind::of(*picture)));
     let group = |name: &'static str, entries: Html| {
         html! { <div role="group" aria-label={name}><b aria-hidden="true">{ name }</b>{ entries }</div> }
     };
     let entries = html! {
         <>
-            { group(ViewKind::Ring.title(), RingPictureKind::ALL.into_iter().filter_map(picture).collect()) }
-            { group(ViewKind::Staleness.title(), StalenessChart::ALL.into_iter().map(chart).collect()) }
-            { group(text!("Other views"), ViewKind::ALL.into_iter().filter_map(other).collect()) }
+            { for grouped.map(|view| group(view.title(), view.pictures().filter_map(picture).collect())) }
+            { group(text!("Other views"), others.filter_map(picture).collect()) }
         </>
     };
     html! {
         <>
-            <button type="button" class="stage-view" popovertarget={VIEWS} aria-label={format!("{}: {}", text!("View"), layout.view.title())}>
-                <span>{ layout.view.title() }</span>
+            <button type="button" class="stage-view" popovertarget={VIEWS} aria-label={format!("{}: {}", text!("View"), layout.view().title())}>
+                <span>{ layout.view().title() }</span>
             </button>
             { menu(VIEWS, text!("View"), entries) }
         </>

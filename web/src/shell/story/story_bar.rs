@@ -6,7 +6,7 @@ use ringside_viewer::runs::navigation::StoryMessage;
 use yew::prelude::*;
 
 use crate::runtime::Runtime;
-use crate::widgets::{Picture, icon};
+use crate::widgets::{Icon, icon};
 
 /// Renders the buttons of a story. There is no Play button here, because the timeline has one.
 pub(crate) fn story_bar(runtime: &Runtime, story: &StoryState) -> Html {
@@ -14,7 +14,7 @@ pub(crate) fn story_bar(runtime: &Runtime, story: &StoryState) -> Html {
         html! {
             <button type="button" data-repeats="" class={classes!("story-arrow", forward.then_some("is-next"))} aria-label={name} {title}
                 disabled={story.neighbour(forward).is_none()} onclick={runtime.send_callback(if forward { StoryMessage::Next } else { StoryMessage::Previous })}>
-                { icon(if forward { Picture::Later } else { Picture::Earlier }) }
+                { icon(if forward { Icon::Later } else { Icon::Earlier }) }
             </button>
         }
     };

@@ -10,7 +10,7 @@ use ringside_viewer::runs::navigation::StoryMessage;
 use yew::prelude::*;
 
 use crate::runtime::use_runtime;
-use crate::widgets::{Picture, icon};
+use crate::widgets::{Icon, icon};
 
 /// The run's scenario.
 #[derive(PartialEq, Properties)]
@@ -30,7 +30,7 @@ pub(crate) fn TellButton(props: &TellButtonProps) -> Html {
     html! {
         if *has_story {
             <button type="button" class="tell-button" onclick={on_tell}>
-                { icon(Picture::Play) }<span>{ text!("Tell the story") }</span>
+                { icon(Icon::Play) }<span>{ text!("Tell the story") }</span>
             </button>
         }
     }

@@ -11,7 +11,7 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::runtime::use_runtime;
-use crate::widgets::{Picture, icon, value_mark};
+use crate::widgets::{Icon, icon, value_mark};
 
 /// The distances from the top of the marks of writes and of reads, in pixels.
 const HIGH: u8 = 7;
@@ -85,7 +85,7 @@ fn signs(column: &Column, index: usize, has_alert: bool, label: Option<String>) 
         <span key={column.entry} style={format!("--index:{index}")}
             class={classes!(has_failure.then_some("has-failure"), column.change.map(change_classes))}>
             if has_value {
-                { column.value.as_ref().map_or_else(|| icon(Picture::Tombstone), |value| value_mark(value.as_str())) }
+                { column.value.as_ref().map_or_else(|| icon(Icon::Tombstone), |value| value_mark(value.as_str())) }
             }
             if has_alert {
                 <small class="line-alert">{ "!" }</small>

@@ -14,7 +14,7 @@ use super::speed_menu::speed_menu;
 use crate::runtime::Runtime;
 use crate::shell::controls::traffic_switch;
 use crate::shell::focus_view;
-use crate::widgets::{Picture, icon};
+use crate::widgets::{Icon, icon};
 
 /// Renders the timeline with its buttons.
 pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
@@ -79,11 +79,8 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
 
 /// Renders Play, or Pause.
 pub(crate) fn play_button(runtime: &Runtime, model: &ViewModel) -> Html {
-    let (picture, word) = if model.can_pause() {
-        (Picture::Pause, text!("Pause"))
-    } else {
-        (Picture::Play, text!("Play"))
-    };
+    let (picture, word) =
+        if model.can_pause() { (Icon::Pause, text!("Pause")) } else { (Icon::Play, text!("Play")) };
     html! {
         <button type="button" class="bold play" aria-label={word} title={word}
             onclick={runtime.send_callback(TimeMessage::Play(!model.can_pause()))}>{ icon(picture) }</button>

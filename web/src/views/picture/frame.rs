@@ -99,7 +99,7 @@ pub(crate) fn view_frame(
     };
     html! {
         <section class="view-frame" aria-labelledby="view-heading" onkeydown={on_key}>
-            <h2 id="view-heading" class="visually-hidden">{ model.layout.view.title() }</h2>
+            <h2 id="view-heading" class="visually-hidden">{ model.layout.view().title() }</h2>
             <ViewTools is_beside_offers={model.has_stage_bar()}>
                 { tools }
                 // An embedded run has no panels, and a lesson needs their place.

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::story::RingDetail;
+use ringside_lab::story::{Picture, RingDetail};
 use ringside_lab::{MAX_NODES, NodeId, Scenario};
 use ringside_language::text;
 use ringside_viewer::drawing::scene::BarButton;
@@ -10,7 +10,7 @@ use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::tokens::TokenChoice;
-use ringside_viewer::state::view::RingPictureKind;
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::views::ring::picture::{PlacedNode, RingLayout};
 use ringside_viewer::views::ring::ranges::RangesMessage;
 use ringside_viewer::{
@@ -126,16 +126,16 @@ fn virtual_nodes(runtime: &Runtime, model: &ViewModel) -> Html {
 /// Renders the choice between the ring's pictures.
 fn picture_choice(runtime: &Runtime, model: &ViewModel) -> Html {
     let is_offered =
-        |kind: &RingPictureKind| *kind != RingPictureKind::AllKeys || model.guide.allows_all_keys();
-    let kinds = RingPictureKind::ALL.into_iter().filter(is_offered);
-    let choices: Vec<Choice> = kinds.map(|kind| Choice::new(kind.name(), kind.title())).collect();
+        |picture: &Picture| *picture != Picture::AllKeys || model.guide.allows_all_keys();
+    let pictures = ViewKind::Ring.pictures().filter(is_offered);
+    let choices: Vec<Choice> =
+        pictures.map(|picture| Choice::new(picture.name(), picture.title())).collect();
     let runtime = runtime.clone();
     let on_choose = move |name: String| {
-        runtime.send(LayoutMessage::ShowRing(
-            RingPictureKind::find(&name).expect("each choice is a picture"),
-        ));
+        let picture = ViewKind::Ring.pictures().find(|picture| picture.name() == name);
+        runtime.send(LayoutMessage::ShowPicture(picture.expect("each choice is a picture")));
     };
-    html! { <Segments label={text!("Picture")} {choices} value={model.layout.ring_picture.name()} {on_choose} /> }
+    html! { <Segments label={text!("Picture")} {choices} value={model.layout.picture().name()} {on_choose} /> }
 }
 
 /// Renders the controls that a picture lays over its scene. It is a value, so that its code is loaded with that picture.

@@ -15,7 +15,7 @@ use ringside_viewer::views::staleness::describe_slo;
 use yew::prelude::*;
 
 use crate::widgets::glossary::Term;
-use crate::widgets::{Picture, fold, icon};
+use crate::widgets::{Icon, fold, icon};
 
 /// The props of `Alerts`.
 #[derive(PartialEq, Properties)]
@@ -156,6 +156,6 @@ fn class(severity: Severity) -> &'static str {
 
 /// Renders a severity as a shape and a word.
 fn badge(severity: Severity) -> Html {
-    let picture = if severity == Severity::Page { Picture::SevereAlert } else { Picture::Warning };
+    let picture = if severity == Severity::Page { Icon::SevereAlert } else { Icon::Warning };
     html! { <span class={classes!("slo-state", class(severity))}>{ icon(picture) }{ severity_name(severity) }</span> }
 }

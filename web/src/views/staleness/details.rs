@@ -1,9 +1,10 @@
 //! The panel "Details" of each chart.
 
+use ringside_lab::story::Picture;
 use ringside_lab::views::staleness::ClusterChange;
 use ringside_language::{count, text};
 use ringside_planning::compare::QuorumChoice;
-use ringside_viewer::state::layout::{ChartSpan, SidePanel, StalenessChart};
+use ringside_viewer::state::layout::{ChartSpan, SidePanel};
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::views::staleness::strips::NamedPhase;
 use ringside_viewer::{LayoutMessage, TimeMessage, ViewFrame, ViewModel, format};
@@ -20,18 +21,18 @@ use crate::widgets::{Panel, fold, text_table};
 pub(crate) fn measurements_panel(runtime: &Runtime, model: &ViewModel) -> Html {
     super::add_styles();
     let snapshot = &model.snapshot;
-    let shown = model.layout.staleness_chart;
+    let shown = model.layout.chart();
     let details = match shown {
-        StalenessChart::OverTime => over_time(runtime, model),
-        StalenessChart::AfterWrite => html! {
+        Picture::OverTime => over_time(runtime, model),
+        Picture::AfterWrite => html! {
             <>
                 <CurveDetails readings={snapshot.staleness_readings.clone()} predictions={snapshot.predictions.clone()}
                     read_out_ms={model.layout.selected_curve_time_ms} choice={QuorumChoice::of(&snapshot.frame)} />
                 <p>{ buttons(runtime, fast_forward(model)) }</p>
             </>
         },
-        StalenessChart::Slos => runbook(runtime, model),
-        StalenessChart::OneWrite | StalenessChart::Nodes => Html::default(),
+        Picture::Slos => runbook(runtime, model),
+        _ => Html::default(),
     };
     html! {
         <Panel name="measurements" title={SidePanel::Measurements.title()}>

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::Scenario;
-use ringside_lab::story::View;
+use ringside_lab::story::Picture;
 use ringside_teaching::example::{
     EventDiagram, ExampleError, Script, TextKind, TextbookHistory, TypedPuzzle, Warning,
     text_only_scenario,
@@ -25,7 +25,7 @@ pub(super) struct ParsedText {
     pub(super) warnings: Vec<Warning>,
     pub(super) summary: String,
     /// The view that shows the text best.
-    pub(super) view: View,
+    pub(super) view: Picture,
     /// Whether the run may differ from the text's own run, because it was made quickly.
     pub(super) is_preview: bool,
 }
@@ -60,7 +60,7 @@ impl ParsedText {
     ) -> Result<(Self, Scenario), ExampleError> {
         let text_only =
             |own_title: Option<&str>| text_only_scenario(&text, own_title.unwrap_or(title));
-        let mut view = View::Diagram;
+        let mut view = Picture::Messages;
         let mut is_preview = false;
         let summary;
         let (scenario, warnings, content) = match TextKind::of(&text) {
@@ -73,7 +73,7 @@ impl ParsedText {
                 is_preview = care == Care::Preview && example.has_slowed_wait;
                 let scenario = example.scenario.clone();
                 if script.is_about_ring() {
-                    view = View::Ranges;
+                    view = Picture::Ranges;
                 }
                 summary = script.summary(&scenario);
                 let player = LinePlayer::new(&script, example);

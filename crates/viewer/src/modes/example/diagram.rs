@@ -151,7 +151,7 @@ impl DiagramSlides {
         }
         let topic = self.topic(&session.guide, frame);
         snapshot.line_caption = Some(self.caption(&topic, &is_revealed));
-        if session.layout.view == ViewKind::Messages {
+        if session.layout.view() == ViewKind::Messages {
             let (marked, path) = match topic {
                 Topic::Diagram => (Vec::new(), Vec::new()),
                 Topic::Timestamps(event) | Topic::Selection(event) => (vec![event], Vec::new()),

@@ -138,7 +138,7 @@ impl HistorySlides {
             .collect();
         frame.notes.extend(self.remark.map(str::to_owned));
 
-        if session.layout.view == ViewKind::Messages {
+        if session.layout.view() == ViewKind::Messages {
             snapshot.view_frame = ViewFrame::History(Rc::new(self.picture(verdict, frame.line)));
         }
     }

@@ -151,7 +151,7 @@ impl LinePlayer {
         let count = self.steps.partition_point(|step| step.line <= place.line);
         self.current_index = count.checked_sub(1);
         if session.run.has_begun() && !session.selection.is_following {
-            self.narrator.keep_view(session.layout, self.line_for_view(place.line));
+            self.narrator.keep_view(self.line_for_view(place.line));
         }
         let Some(start) = self.current_step().map(|step| step.start) else {
             return self.move_to(session, place.line);
@@ -448,7 +448,7 @@ impl LinePlayer {
         });
         let has_caption = frame.is_answer_hidden
             || has_answer_to_tell
-            || (matches!(session.layout.view, ViewKind::Messages | ViewKind::Ring)
+            || (matches!(session.layout.view(), ViewKind::Messages | ViewKind::Ring)
                 && !session.layout.shows_ranges());
         let caption = has_caption.then(|| self.caption(snapshot, frame));
         snapshot.line_caption = caption;

@@ -35,7 +35,7 @@ pub use crate::message::ExampleMessage;
 use std::rc::Rc;
 
 use ringside_lab::format::capitalised;
-use ringside_lab::story::View;
+use ringside_lab::story::Picture;
 use ringside_lab::{Command, Lab, Scenario};
 use ringside_language::text;
 use ringside_teaching::example::{
@@ -56,7 +56,6 @@ use crate::state::layout::SidePanel;
 use crate::state::notice::Notice;
 use crate::state::place::{ExampleStep, Step};
 use crate::state::puzzle_address;
-use crate::state::view::ViewKind;
 use content::{Care, Content, ParsedText};
 use drafts::Draft;
 
@@ -112,8 +111,8 @@ impl Editor {
             self.set_text(session, "", Care::Exact);
         }
         self.set_text(session, text, Care::Exact);
-        session.set_story_view(
-            self.last_valid_text.as_ref().map_or(View::Diagram, |parsed| parsed.view),
+        session.set_story_picture(
+            self.last_valid_text.as_ref().map_or(Picture::Messages, |parsed| parsed.view),
         );
         let line = self.content().map_or(0, |content| content.initial_line());
         self.move_to(session, self.error.as_ref().map_or(line, |error| error.line));
@@ -186,7 +185,7 @@ impl Editor {
         self.error = None;
         // `u32::MAX` means that the run's link gave no line.
         if step.line == u32::MAX {
-            session.set_story_view(parsed.view);
+            session.set_story_picture(parsed.view);
         }
         self.begin(session, parsed, step.is_presenting);
         // The link carries only the last valid text. If the user had gone on to edit that text into an invalid draft,
@@ -210,7 +209,7 @@ impl Editor {
         session.guide.begin_example(is_presenting);
         if matches!(parsed.content, Content::TextbookHistory(_) | Content::Diagram(_)) {
             session.guide.set_figure();
-            session.set_view(ViewKind::Messages);
+            session.set_picture(Picture::Messages);
         }
         self.last_valid_text = Some(parsed);
         if is_presenting && !session.guide.shows_figure() && session.embedding().is_none() {
@@ -229,12 +228,13 @@ impl Editor {
         }
     }
 
-    fn open_linked_text(&mut self, session: &mut Session, text: &str, view: Option<ViewKind>) {
+    fn open_linked_text(&mut self, session: &mut Session, text: &str, picture: Option<Picture>) {
         text!("Example from a link").clone_into(&mut self.default_title);
         self.last_valid_text = None;
         self.load_text(session, text);
-        if let (Some(view), Some(Content::Example(_))) = (view, self.content()) {
-            session.set_view(view);
+        if let (Some(picture), Some(Content::Example(_))) = (picture, self.content()) {
+            session.set_story_picture(picture);
+            session.layout.leave_all_keys();
         }
         if session.embedding().is_some() {
             self.set_presenting(session, true);

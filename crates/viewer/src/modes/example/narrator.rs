@@ -1,15 +1,14 @@
 //! The `say` and `view` lines of a script, while its lines are shown.
 
+use ringside_lab::story::Picture;
 use ringside_teaching::example::{ExampleStep, Narration};
 
 use crate::session::Session;
-use crate::state::layout::Layout;
-use crate::state::view::ViewKind;
 
 pub(super) struct Narrator {
     narration: Narration,
-    /// The `view` line that was followed last, and the layout from before the first one.
-    followed: Option<(u32, Layout)>,
+    /// The `view` line that was followed last, and the picture from before the first one.
+    followed: Option<(u32, Picture)>,
 }
 
 impl Narrator {
@@ -35,24 +34,23 @@ impl Narrator {
     /// Opens the view of a line, if another `view` line holds there than at the last line. A view that the user has
     /// chosen stays until then.
     pub(super) fn show_view(&mut self, session: &mut Session, line: u32) {
-        let first_layout = self.followed.map_or(session.layout, |(_, layout)| layout);
+        let first_picture = self.followed.map_or(session.layout.picture(), |(_, picture)| picture);
         match (self.narration.view_at(line), self.followed) {
             (Some((number, _)), Some((followed, _))) if number == followed => {}
             (Some((number, view)), _) => {
-                self.followed = Some((number, first_layout));
-                session.set_story_view(view);
+                self.followed = Some((number, first_picture));
+                session.set_story_picture(view);
             }
             (None, Some(_)) => {
                 self.followed = None;
-                session.set_picture(first_layout.view, first_layout.ring_picture);
+                session.set_picture(first_picture);
             }
             (None, None) => {}
         }
     }
 
     /// Notes that the view of a line needs no opening, because an address has named the view.
-    pub(super) fn keep_view(&mut self, layout: Layout, line: u32) {
-        let first_layout = Layout { view: ViewKind::Messages, ..layout };
-        self.followed = self.narration.view_at(line).map(|(number, _)| (number, first_layout));
+    pub(super) fn keep_view(&mut self, line: u32) {
+        self.followed = self.narration.view_at(line).map(|(number, _)| (number, Picture::Messages));
     }
 }

@@ -85,7 +85,7 @@ impl PuzzleCheck {
             scope: is_impossible.then(|| Scope::of_puzzle(self.start.puzzle())),
         });
         snapshot.line_caption = Some(caption);
-        if session.layout.view == ViewKind::Messages {
+        if session.layout.view() == ViewKind::Messages {
             snapshot.value_marks = value_marks(shown).into();
             snapshot.view_frame = ViewFrame::Messages(diagram_of(shown).into());
         }

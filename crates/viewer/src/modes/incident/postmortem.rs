@@ -5,6 +5,7 @@ use std::rc::Rc;
 use ringside_lab::format::{capitalised, indicator_name, list, thousands};
 use ringside_lab::frame::Frame;
 use ringside_lab::slo::{Severity, Timescale};
+use ringside_lab::story::Picture;
 use ringside_lab::views::ring::Caption;
 use ringside_lab::views::staleness::{calm_seconds, lagging_nodes};
 use ringside_lab::{Command, Focus, Instant, Lab};
@@ -15,7 +16,6 @@ use ringside_teaching::lesson::{Cause, Challenge, ChallengeGrade, Diagnosis, Fig
 use super::screen::{IncidentScreen, vital_signs};
 use crate::model::ViewFrame;
 use crate::modes::lesson::{IncidentRecord, LessonFrame};
-use crate::state::layout::StalenessChart;
 use crate::state::mechanism::Mechanism;
 use crate::views::staleness::{NodeColumn, NodeTable, harm_chart, own_changes, table_on_call};
 
@@ -41,7 +41,7 @@ impl IncidentScreen {
         lab: &Lab,
         shown: &LessonFrame,
         grading: &ChallengeGrade,
-        chart: StalenessChart,
+        chart: Picture,
     ) -> Option<()> {
         let lesson = shown.lesson.as_ref()?;
         let (challenge, diagnosis) = lesson.incident()?;
@@ -71,12 +71,12 @@ impl IncidentScreen {
             still_open: still_open(lab, at_takeover),
         });
         match chart {
-            StalenessChart::Nodes => {
+            Picture::Nodes => {
                 text!("The table shows the nodes as they were when you took over.")
                     .clone_into(&mut self.caption.detail);
                 self.chart = ViewFrame::Nodes(Rc::new(table));
             }
-            StalenessChart::Slos => {}
+            Picture::Slos => {}
             _ => {
                 let fault_at = Instant::ZERO + diagnosis.at;
                 self.chart =

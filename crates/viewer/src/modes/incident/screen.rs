@@ -3,6 +3,7 @@
 use ringside_lab::format::rough_share_of;
 use ringside_lab::frame::{Frame, NodeFrame};
 use ringside_lab::panels::inspector::{KeyContents, node_contents};
+use ringside_lab::story::Picture;
 use ringside_lab::views::ring::Caption;
 use ringside_lab::views::staleness::present_node_figures;
 
@@ -13,7 +14,7 @@ use ringside_teaching::lesson::{Challenge, node_tools};
 use super::postmortem::Postmortem;
 use crate::format;
 use crate::model::{ViewFrame, ViewModel};
-use crate::state::layout::{ReviewPage, StalenessChart};
+use crate::state::layout::ReviewPage;
 use crate::views::staleness::{chart_on_call, explain_page, page};
 
 /// The number of keys that a node's panel lists.
@@ -92,7 +93,7 @@ impl IncidentScreen {
         let key = &model.selection.key;
         let mut screen = Self {
             caption: Caption::new(headline, detail),
-            chart: chart_on_call(lab, &snapshot.frame, model.layout.staleness_chart),
+            chart: chart_on_call(lab, &snapshot.frame, model.layout.chart()),
             time: text!("{time}, {seconds} s left", time = wall_clock(lab, 0)),
             is_time_up: seconds == 0,
             node: model
@@ -112,9 +113,9 @@ impl IncidentScreen {
         match shown.grade.as_deref() {
             Some(Ok(grading)) => {
                 let chart = match model.review_page() {
-                    Some(ReviewPage::Evidence) => StalenessChart::Nodes,
-                    Some(_) => StalenessChart::OverTime,
-                    None => model.layout.staleness_chart,
+                    Some(ReviewPage::Evidence) => Picture::Nodes,
+                    Some(_) => Picture::OverTime,
+                    None => model.layout.chart(),
                 };
                 screen.reveal(lab, shown, grading, chart)?;
             }

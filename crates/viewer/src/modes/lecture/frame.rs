@@ -12,6 +12,7 @@ use crate::session::Session;
 use crate::state::lecture::{LectureMode, LecturePlace, Stop};
 use crate::state::offer::Offer;
 use crate::state::step_row::{NextStep, StepRow};
+use crate::state::view::ViewKind;
 
 /// The open lecture.
 #[derive(Debug, PartialEq)]
@@ -151,7 +152,10 @@ pub(super) fn show(
     let slide = match &open.shown {
         _ if is_away => None,
         // Another view uncovers the picture.
-        Shown::Step(run) if run.view.view == Some(session.layout.view) && open.play.is_none() => {
+        Shown::Step(run)
+            if run.view.picture.map(ViewKind::of) == Some(session.layout.view())
+                && open.play.is_none() =>
+        {
             step.filter(|step| step.slide.is_some()).map(|_| Slide::Own)
         }
         Shown::Broken(reason) => Some(Slide::Broken(reason.clone())),

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use ringside_lab::story::Picture;
 use ringside_lab::timeline::Timeline;
 use ringside_language::text;
 use ringside_teaching::lecture::{Lecture, LectureStep};
@@ -52,13 +53,13 @@ pub(super) struct OpenLecture {
 /// The picture and the key that are shown. Her words are about these.
 #[derive(PartialEq, Eq)]
 pub(super) struct Subject {
-    lens: Option<String>,
+    picture: Option<Picture>,
     key: Option<String>,
 }
 
 impl Subject {
     pub(super) fn of(view: &ViewParams) -> Self {
-        Self { lens: view.lens(), key: view.key.clone() }
+        Self { picture: view.picture, key: view.key.clone() }
     }
 }
 

@@ -116,7 +116,7 @@ impl Play {
                 .then_some(until);
         }
         let shows_exchange =
-            session.layout.view == ViewKind::Merkle && session.followed_exchange().is_some();
+            session.layout.view() == ViewKind::Merkle && session.followed_exchange().is_some();
         if shows_exchange
             || !session.motion.playing.is_empty()
             || session.next_effect(now).is_some()

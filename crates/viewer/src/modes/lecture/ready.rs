@@ -85,7 +85,8 @@ pub(super) fn part_for(link: &str) -> Result<Option<LecturePart>, PartError> {
             let title = text.lines().find_map(|line| line.trim().strip_prefix("title "));
             let title = title.unwrap_or(text!("My example")).to_owned();
             beginning.text = Some(text);
-            beginning.view = view.view.filter(|_| view.place.is_none());
+            beginning.picture = view.picture.filter(|_| view.place.is_none());
+            beginning.names_no_chart = view.names_no_chart;
             title
         }
         (Some(Step::Lesson(LessonStep { position, .. })), _) => {

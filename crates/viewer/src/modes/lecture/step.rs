@@ -163,6 +163,6 @@ impl StepRun {
 
     /// Returns to the step's picture, which a request or another key may have left.
     pub(super) fn show_picture(&self, session: &mut Session) {
-        session.set_picture(self.view.view.unwrap_or_default(), self.view.ring_picture);
+        session.set_picture(self.view.picture.unwrap_or_default());
     }
 }

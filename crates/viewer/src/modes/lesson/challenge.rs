@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::story::View;
+use ringside_lab::story::Picture;
 use ringside_lab::{ClientId, Lab, Operation, Scenario};
 use ringside_language::{text, translated};
 use ringside_teaching::course::KeptSolution;
@@ -21,10 +21,10 @@ use crate::state::view::ViewKind;
 
 /// Puts a challenge in force in its run, which has just been opened, and goes to its beginning.
 pub(super) fn begin_challenge(session: &mut Session, challenge: &Challenge) {
-    session.set_story_view(challenge.look.view.unwrap_or(if challenge.diagnosis.is_some() {
-        View::Slos
+    session.set_story_picture(challenge.look.view.unwrap_or(if challenge.diagnosis.is_some() {
+        Picture::Slos
     } else {
-        View::Ring
+        Picture::OneKey
     }));
     session.reset_form();
     enforce_challenge(&mut session.guide, &session.run.scenario, challenge);
@@ -114,7 +114,7 @@ impl Lessons {
         }
         let has_moved = session.run.timeline.now().since_start() > challenge.begins_at;
         // Versions shows what the replicas hold, which the student may take for the answer to her read.
-        let is_reading = session.layout.view == ViewKind::Versions && awaits_read(session.lab());
+        let is_reading = session.layout.view() == ViewKind::Versions && awaits_read(session.lab());
         let task = (!has_moved).then(|| translated(lesson.text.get("challenge")));
         session.guide.set_lesson_caption(
             is_reading.then(|| text!("Your read is still under way.")).or(task).map(str::to_owned),

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::scenario::Event;
+use ringside_lab::story::Picture;
 use ringside_lab::{Command, Duration, Instant, Lab};
 use ringside_language::text;
 use ringside_teaching::lesson::{Challenge, Guess, Harm, HarmReplay, REVIEW_SUFFIX};
@@ -13,7 +14,7 @@ use crate::message::{IncidentMessage, TimeMessage};
 use crate::runs::navigation::open_lab;
 use crate::session::{Playback, Session};
 use crate::state::history::Origin;
-use crate::state::layout::{ReviewPage, StalenessChart};
+use crate::state::layout::ReviewPage;
 use crate::state::lesson::Section;
 use crate::state::notice::Notice;
 use crate::state::storage::StorageKey;
@@ -154,7 +155,7 @@ impl Lessons {
                 self.grade_challenge(session, AfterGrading::ShowGrade);
                 let place = position.guess().map_or_default(Guess::encode) + REVIEW_SUFFIX;
                 session.guide.set_lesson(Some(position.at(Section::Incident(place.into()))));
-                session.layout.staleness_chart = StalenessChart::OverTime;
+                session.layout.choose_for_its_view(Picture::OverTime);
                 session.layout.review_page = ReviewPage::Evidence;
             }
             IncidentMessage::ReplayOnRing if self.grade.is_some() => {

@@ -1,6 +1,6 @@
 //! Playing a run in which each step waits for the student.
 
-use ringside_lab::story::{TimedStep, View};
+use ringside_lab::story::{Picture, TimedStep};
 use ringside_lab::{Command, Instant};
 use ringside_teaching::lesson::LessonRun;
 
@@ -53,7 +53,7 @@ pub(super) fn follow_script(session: &mut Session) {
 
 /// Shows the ring behind a lesson's goal, with the key and the details of its first step.
 pub(super) fn preview(session: &mut Session, run: &LessonRun) {
-    session.set_story_view(View::Ring);
+    session.set_story_picture(Picture::OneKey);
     hide_unexplained(session, run);
     if let Some(key) = run.steps.first().and_then(|step| step.look.key.clone()) {
         session.selection.set_key(key);

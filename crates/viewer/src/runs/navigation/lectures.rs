@@ -1,7 +1,7 @@
 //! A lecture's one entry in the browser's history, in which all its runs are shown.
 
 use ringside_lab::Lab;
-use ringside_lab::story::opening;
+use ringside_lab::story::{Picture, opening};
 
 use super::links::{Link, show_linked_view};
 use super::switch_run;
@@ -11,7 +11,6 @@ use crate::session::{Run, Session};
 use crate::state::emphasis::Emphasis;
 use crate::state::history::Origin;
 use crate::state::lecture::LecturePlace;
-use crate::state::view::ViewKind;
 use crate::state::view_params::ViewParams;
 
 /// Gives a lecture a new entry, whose address then stays as it is.
@@ -59,5 +58,5 @@ pub(crate) fn open_blank_run(session: &mut Session) {
     session.guide.set_lesson(None);
     session.reset_form();
     session.advance_past_initial_write();
-    session.set_view(ViewKind::Ring);
+    session.set_picture(Picture::OneKey);
 }

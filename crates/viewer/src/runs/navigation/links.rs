@@ -49,7 +49,7 @@ impl Link {
         if !link.starts_with('?') || view == ViewParams::default() {
             let (lab, moment) = Lab::open_link(&link)?;
             // A link from the command line has no view. If it carries a typed example, that opens at its end.
-            if view.view.is_none() && lab.scenario().example.is_some() {
+            if view.picture.is_none() && lab.scenario().example.is_some() {
                 view.place.get_or_insert(Step::Example(ExampleStep::at_line(u32::MAX)).into());
             }
             return Ok(Self { lab, origin: Origin::Link, moment: Some(moment), view });

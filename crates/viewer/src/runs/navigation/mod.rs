@@ -14,7 +14,7 @@ mod way_back;
 pub use crate::message::{RunMessage, StoryMessage};
 
 use ringside_lab::model_checking::{Question, ShortestRun};
-use ringside_lab::story::opening;
+use ringside_lab::story::{Picture, opening};
 use ringside_lab::{BuiltIn, Lab, LinkError, Scenario, ScenarioError};
 use ringside_language::{text, translated};
 use ringside_teaching::gallery::FOR_OPERATORS;
@@ -32,7 +32,7 @@ use crate::state::notice::Notice;
 use crate::state::place::{ExampleStep, Step};
 use crate::state::puzzle_address;
 use crate::state::storage::StorageKey;
-use crate::state::view::{RingPictureKind, ViewKind};
+use crate::state::view::ViewKind;
 use crate::state::view_params::ViewParams;
 use crate::views::cases::spec::CaseMessage;
 use crate::views::versions::spec::VersionsMessage;
@@ -123,7 +123,7 @@ fn handle_run_message(session: &mut Session, message: RunMessage) {
         RunMessage::SetWeight(node, weight) => {
             change_cluster(session, ClusterSetting::Weight(node, weight));
             // Only this picture shows what the size of a machine does.
-            session.set_picture(ViewKind::Ring, RingPictureKind::Ranges);
+            session.set_picture(Picture::Ranges);
         }
         RunMessage::SetNodeCount(count) => change_cluster(session, ClusterSetting::Nodes(count)),
         RunMessage::SetReplicas(count) => change_cluster(session, ClusterSetting::Replicas(count)),
@@ -294,7 +294,7 @@ fn tell_story_or_play(session: &mut Session) {
             && let Some(view) =
                 BuiltIn::find(name).and_then(|built_in| built_in.story().ok()?.steps[0].look.view)
         {
-            session.set_story_view(view);
+            session.set_story_picture(view);
         }
         session.set_playing(!session.has_reduced_motion());
     }

@@ -91,7 +91,7 @@ pub(crate) fn restart_with(
     }
     if session.lab().workload().on != has_traffic {
         session.switch_traffic(has_traffic);
-        session.layout.ring_picture = layout.ring_picture;
+        session.layout = layout;
         session.run.has_actions = false;
     }
     let command_count = session.lab().commands().len();

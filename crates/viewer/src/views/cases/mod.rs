@@ -6,6 +6,7 @@ pub(crate) mod spec;
 pub use spec::CaseMessage;
 
 use ringside_lab::present::shared_keys_traffic;
+use ringside_lab::story::Picture;
 use ringside_lab::timeline::{Among, Case, CaseKind, Column, Timeline};
 use ringside_lab::{Command, Instant, RequestId};
 use ringside_language::text;
@@ -15,11 +16,11 @@ use crate::message::Message;
 use crate::model::{Feature, Snapshot};
 use crate::runs::url::save_url;
 use crate::session::{Change, FollowUp, Goal, Session};
-use crate::state::layout::{ChartChooser, Layout, SidePanel, StalenessChart};
+use crate::state::layout::{ChartChooser, Layout, SidePanel};
 use crate::state::offer::Offer;
 use crate::state::selection::Selection;
-use crate::state::view::{RingPictureKind, ViewKind};
-use crate::state::view_params::{ViewParams, WayBackParams};
+use crate::state::view::ViewKind;
+use crate::state::view_params::WayBackParams;
 
 /// What the user saw before she opened a case.
 #[derive(Debug)]
@@ -46,15 +47,12 @@ pub struct Cases {
 }
 
 impl WayBack {
-    fn params(&self) -> Option<WayBackParams> {
-        let Layout { view, ring_picture, staleness_chart, .. } = self.layout;
-        let chart = (view == ViewKind::Staleness).then_some(staleness_chart);
-        let picture = ViewParams { view: Some(view), ring_picture, chart, ..ViewParams::default() };
-        Some(WayBackParams {
-            lens: picture.lens()?,
+    fn params(&self) -> WayBackParams {
+        WayBackParams {
+            picture: self.layout.picture(),
             key: self.selection.key.clone(),
             at: Some(self.at),
-        })
+        }
     }
 }
 
@@ -76,7 +74,7 @@ impl Cases {
     fn begin_visit(&mut self, session: &Session, way_back: WayBack) {
         let case =
             Case { key: session.selection.key.clone(), request: session.selection.operation };
-        let is_elsewhere = !session.layout.has_picture_of(&way_back.layout);
+        let is_elsewhere = session.layout.picture() != way_back.layout.picture();
         self.visit = Some(Visit { case, is_elsewhere, way_back });
     }
 
@@ -90,11 +88,10 @@ impl Cases {
     }
 
     fn resume(&mut self, session: &Session, params: WayBackParams) {
-        let picture = ViewParams::parse(&format!("?lens={}", params.lens));
-        let Some(view) = picture.view else { return };
-        let mut layout = Layout { view, ring_picture: picture.ring_picture, ..session.layout };
-        if let Some(chart) = picture.chart {
-            layout.show_chart(chart, ChartChooser::Name);
+        let mut layout = session.layout;
+        layout.open(params.picture);
+        if layout.shows_charts() {
+            layout.chart_chooser = ChartChooser::Name;
         }
         let mut selection = Selection::default();
         selection.set_key(params.key);
@@ -115,10 +112,10 @@ impl Cases {
         session.selection.stop_following();
         session.selection.take_key(case.key);
         session.selection.operation = case.request;
-        session.set_view(view);
         if view == ViewKind::Staleness {
-            session.layout.show_chart(StalenessChart::OneWrite, ChartChooser::User);
+            session.layout.choose_chart(Picture::OneWrite, ChartChooser::User);
         }
+        session.set_picture(session.usual_picture(view));
         self.begin_visit(session, way_back);
     }
 
@@ -133,8 +130,8 @@ impl Cases {
         session.selection.set_key(selection.key);
         session.selection.operation = selection.operation;
         session.selection.is_following = selection.is_following;
-        session.set_picture(layout.view, layout.ring_picture);
-        session.layout.show_chart(layout.staleness_chart, layout.chart_chooser);
+        session.set_picture(layout.picture());
+        session.layout.choose_chart(layout.chart(), layout.chart_chooser);
         session.return_to_finding();
         session.set_playing(was_playing);
     }
@@ -144,8 +141,8 @@ impl Cases {
         session.complete_seek();
         let traffic = shared_keys_traffic(session.lab().workload());
         if session.execute_user_command(Command::Workload(traffic)).is_ok() {
-            if session.layout.view == ViewKind::Versions {
-                session.set_picture(ViewKind::Ring, RingPictureKind::AllKeys);
+            if session.layout.view() == ViewKind::Versions {
+                session.set_picture(Picture::AllKeys);
             }
             session.set_playing(true);
         }
@@ -170,7 +167,7 @@ impl Feature for Cases {
             }
             CaseMessage::ShowKey(key) => (of_key(key.name()), ViewKind::Ring),
             CaseMessage::ShowSiblings(key) => (of_key(key.name()), ViewKind::Versions),
-            CaseMessage::ShowLatestRequest => (timeline.latest_request(), session.layout.view),
+            CaseMessage::ShowLatestRequest => (timeline.latest_request(), session.layout.view()),
             CaseMessage::Explain(request) => return explain(session, *request),
             CaseMessage::ShareKeys => return self.share_keys(session),
             CaseMessage::Back => return self.go_back(session),
@@ -195,11 +192,11 @@ impl Feature for Cases {
         let layout = &session.layout;
         self.visit.take_if(|visit| {
             let is_back = visit.is_elsewhere
-                && layout.has_picture_of(&visit.way_back.layout)
+                && layout.picture() == visit.way_back.layout.picture()
                 && layout.panel != Some(SidePanel::Why);
             is_back || session.selection.key != visit.case.key
         });
-        session.selection.way_back = self.visit.as_ref().and_then(|visit| visit.way_back.params());
+        session.selection.way_back = self.visit.as_ref().map(|visit| visit.way_back.params());
     }
 
     fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
@@ -210,7 +207,7 @@ impl Feature for Cases {
                 && session.selection.operation == Some(*request)
                 && session.embedding().is_none()
         });
-        snapshot.leading_offers.push(Offer::Back(visit.way_back.layout.view));
+        snapshot.leading_offers.push(Offer::Back(visit.way_back.layout.view()));
         snapshot.leading_offers.extend(request.map(Offer::Explain));
     }
 }

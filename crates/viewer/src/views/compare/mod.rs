@@ -9,6 +9,7 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use ringside_lab::present::scenario_under_traffic;
+use ringside_lab::story::Picture;
 use ringside_lab::views::ring::{Caption, Topic};
 use ringside_lab::{Lab, Scenario};
 use ringside_language::text;
@@ -19,9 +20,8 @@ use crate::model::{Feature, Snapshot, ViewFrame};
 use crate::runs::navigation::open_scenario;
 use crate::session::{OwnRun, Session};
 use crate::state::history::Origin;
-use crate::state::layout::{ChartChooser, ChartSpan, StalenessChart};
+use crate::state::layout::{ChartChooser, ChartSpan};
 use crate::state::offer::Offer;
-use crate::state::view::ViewKind;
 use crate::worker::{WorkerKind, decode, encode};
 use worker::{Report, Request};
 
@@ -145,9 +145,9 @@ impl Feature for Compare {
         let own_run = watched.unwrap_or(OwnRun { id: session.run.id, settings: None });
         if open_scenario(session, frame.table.scenario_of(place), Origin::Own) {
             session.run.stands_in_for = Some(own_run);
-            session.layout.show_chart(StalenessChart::OverTime, ChartChooser::Name);
+            session.layout.choose_chart(Picture::OverTime, ChartChooser::Name);
             session.layout.chart_span = ChartSpan::LastMinute;
-            session.set_view(ViewKind::Staleness);
+            session.set_picture(Picture::OverTime);
             session.speed = session.speed.with_automatic(true);
             session.set_playing(true);
         }

@@ -1,5 +1,6 @@
 //! The policy and the messages of the Compare view.
 
+use ringside_lab::story::Picture;
 use ringside_lab::timeline::DrawnMessages;
 use ringside_language::label;
 use ringside_planning::compare::Place;
@@ -8,8 +9,7 @@ use crate::state::view::{StepStops, ViewPace, ViewSpec};
 
 pub(crate) const SPEC: ViewSpec = ViewSpec {
     name: "Compare",
-    alias: None,
-    title: label!("Compare"),
+    title: Picture::Compare.label(),
     tooltip: label!("The benefits and costs of each choice of R and W"),
     shortcut_key: 'C',
     tab_id: "tab-compare",

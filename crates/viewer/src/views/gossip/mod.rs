@@ -192,7 +192,7 @@ impl Gossip {
     fn charted_pair(&self, session: &Session) -> Option<(NodeId, NodeId)> {
         let subject = self.chosen_subject.or(session.selection.gossip_subject)?;
         session.lab().cluster().node(subject)?;
-        if session.layout.view != ViewKind::Gossip || !session.shows_details() {
+        if session.layout.view() != ViewKind::Gossip || !session.shows_details() {
             return None;
         }
         let nodes = session.lab().cluster().nodes().filter(|node| node.id != subject);
@@ -235,7 +235,7 @@ impl Feature for Gossip {
     }
 
     fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
-        if session.layout.view != ViewKind::Gossip {
+        if session.layout.view() != ViewKind::Gossip {
             return;
         }
         let lab = session.lab();

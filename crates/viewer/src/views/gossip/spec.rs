@@ -1,6 +1,7 @@
 //! The policy and the messages of the Gossip view.
 
 use ringside_lab::NodeId;
+use ringside_lab::story::Picture;
 use ringside_lab::timeline::DrawnMessages;
 use ringside_language::label;
 
@@ -8,8 +9,7 @@ use crate::state::view::{StepStops, ViewPace, ViewSpec};
 
 pub(crate) const SPEC: ViewSpec = ViewSpec {
     name: "Gossip",
-    alias: None,
-    title: label!("Gossip"),
+    title: Picture::Gossip.label(),
     tooltip: label!("Failure detection: which nodes each node suspects"),
     shortcut_key: 'G',
     tab_id: "tab-gossip",

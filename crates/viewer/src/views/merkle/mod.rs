@@ -396,7 +396,7 @@ impl Feature for Merkle {
             self.chosen_exchange = None;
             self.chosen_range_index = None;
         }
-        if session.layout.view == ViewKind::Merkle {
+        if session.layout.view() == ViewKind::Merkle {
             self.update_pair(session);
         } else {
             session.selection.pair.take_if(|pair| Some(*pair) != self.chosen_pair);
@@ -405,7 +405,7 @@ impl Feature for Merkle {
         // Stop following an exchange that has ended. The exception is when this view is open and the speed is
         // automatic: the playback then shows the exchange's result first, and stops following it afterwards.
         let is_open_at_automatic_speed =
-            session.layout.view == ViewKind::Merkle && session.speed.is_automatic;
+            session.layout.view() == ViewKind::Merkle && session.speed.is_automatic;
         let is_over = session
             .followed_exchange()
             .is_some_and(|exchange| !session.lab().is_under_way(exchange));
@@ -415,7 +415,7 @@ impl Feature for Merkle {
     }
 
     fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
-        if session.layout.view != ViewKind::Merkle {
+        if session.layout.view() != ViewKind::Merkle {
             return;
         }
         let lab = session.lab();

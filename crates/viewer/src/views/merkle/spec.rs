@@ -1,5 +1,6 @@
 //! The policy and the messages of the Merkle trees view.
 
+use ringside_lab::story::Picture;
 use ringside_lab::timeline::DrawnMessages;
 use ringside_lab::{Instant, NodeId, RequestId};
 use ringside_language::label;
@@ -8,8 +9,7 @@ use crate::state::view::{StepStops, ViewPace, ViewSpec};
 
 pub(crate) const SPEC: ViewSpec = ViewSpec {
     name: "Merkle",
-    alias: Some("merkle-trees"),
-    title: label!("Merkle trees"),
+    title: Picture::Merkle.label(),
     tooltip: label!("Anti-entropy: two replicas compare their Merkle trees"),
     shortcut_key: 'H',
     tab_id: "tab-merkle",

@@ -284,7 +284,7 @@ impl Feature for Messages {
     }
 
     fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
-        if session.layout.view != ViewKind::Messages {
+        if session.layout.view() != ViewKind::Messages {
             *self = Self { families: self.families, ..Self::default() };
             return;
         }

@@ -1,6 +1,7 @@
 //! The policy and the messages of the Messages view.
 
 use ringside_lab::MessageKind;
+use ringside_lab::story::Picture;
 use ringside_lab::timeline::DrawnMessages;
 use ringside_lab::views::messages::PagePosition;
 use ringside_language::{label, text};
@@ -9,8 +10,7 @@ use crate::state::view::{StepStops, ViewPace, ViewSpec};
 
 pub(crate) const SPEC: ViewSpec = ViewSpec {
     name: "Diagram",
-    alias: Some("messages"),
-    title: label!("Messages"),
+    title: Picture::Messages.label(),
     tooltip: label!("The messages of one operation, in space and time"),
     shortcut_key: 'D',
     tab_id: "tab-messages",

@@ -6,7 +6,6 @@ use crate::state::view::{StepStops, ViewPace, ViewSpec};
 
 pub(crate) const SPEC: ViewSpec = ViewSpec {
     name: "Ring",
-    alias: None,
     title: label!("Ring"),
     tooltip: label!("Nodes, messages and the selected key"),
     shortcut_key: 'R',

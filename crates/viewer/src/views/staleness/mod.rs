@@ -34,7 +34,7 @@ use ringside_lab::guarantees::{ReadGuarantee, Strength, guarantee_under};
 use ringside_lab::pbs::Coordinator;
 use ringside_lab::present::coordinators_under_traffic;
 use ringside_lab::slo::Timescale;
-use ringside_lab::story::Percentile;
+use ringside_lab::story::{Percentile, Picture};
 use ringside_lab::timeline::CaseKind;
 use ringside_lab::views::ring::Caption;
 use ringside_lab::views::staleness::runbook::Runbook;
@@ -62,7 +62,7 @@ use crate::environment::Deadline;
 use crate::format;
 use crate::model::{Feature, Snapshot, ViewFrame};
 use crate::session::{Change, Session};
-use crate::state::layout::{ChartSpan, StalenessChart};
+use crate::state::layout::ChartSpan;
 use crate::state::offer::Offer;
 use crate::state::view::ViewKind;
 use crate::state::view_params::Position;
@@ -145,7 +145,7 @@ struct LiveChart {
 /// What the user has chosen to see.
 #[derive(Clone, Copy, Debug, PartialEq)]
 struct ChartChoice {
-    chart: StalenessChart,
+    chart: Picture,
     timescale: Timescale,
     span: ChartSpan,
     percentile: Option<Percentile>,
@@ -190,7 +190,7 @@ impl Staleness {
         };
         // Compare predicts for the traffic that it measures.
         let lab = session.lab();
-        let coordinators = if session.layout.view == ViewKind::Compare {
+        let coordinators = if session.layout.view() == ViewKind::Compare {
             coordinators_under_traffic(lab)
         } else {
             lab.cluster().coordinator()
@@ -217,7 +217,7 @@ impl Staleness {
     fn live_chart(&mut self, session: &Session, frame: &Frame) -> &LiveChart {
         let position = session.run.position();
         let chart_choice = ChartChoice {
-            chart: session.layout.staleness_chart,
+            chart: session.layout.chart(),
             timescale: session.layout.timescale,
             span: session.layout.chart_span,
             percentile: session.layout.percentile,
@@ -225,7 +225,7 @@ impl Staleness {
         let now_ms = session.now_ms();
         let is_paused = session.playback.is_paused();
         self.live_chart.take_if(|live_chart| {
-            let interval_ms = if chart_choice.chart == StalenessChart::Nodes {
+            let interval_ms = if chart_choice.chart == Picture::Nodes {
                 TABLE_INTERVAL_MS
             } else {
                 LIVE_CHART_INTERVAL_MS
@@ -265,11 +265,11 @@ fn build_chart(
 ) -> (ViewFrame, Finding) {
     let lab = session.lab();
     match choice.chart {
-        StalenessChart::Nodes => {
+        Picture::Nodes => {
             let (table, finding) = nodes::table(lab, frame, false);
             (ViewFrame::Nodes(Rc::new(table)), finding)
         }
-        StalenessChart::Slos => {
+        Picture::Slos => {
             let (strips, finding) = slos::chart(
                 lab,
                 &lab.slos(choice.timescale),
@@ -328,7 +328,7 @@ impl Feature for Staleness {
         }
         self.update_readings(session);
         if let Some(details) = &self.readings.details
-            && matches!(session.layout.view, ViewKind::Compare | ViewKind::Staleness)
+            && matches!(session.layout.view(), ViewKind::Compare | ViewKind::Staleness)
         {
             self.worker_requests.request_predictions(
                 session.run.timeline.lab(),
@@ -347,11 +347,11 @@ impl Feature for Staleness {
         self.follower.fill_tile(snapshot);
         let mut remedy = None;
         let mut cases = Vec::new();
-        match (session.layout.view, session.layout.staleness_chart) {
-            (ViewKind::Compare, _) if !session.shows_measured_table() => {
+        match session.layout.picture() {
+            Picture::Compare if !session.shows_measured_table() => {
                 snapshot.caption = compare_caption(session.lab(), &snapshot.frame, &self.readings);
             }
-            (ViewKind::Staleness, StalenessChart::OneWrite) => {
+            Picture::OneWrite => {
                 let offers = self.follower.show(session, snapshot);
                 snapshot.name_key(session);
                 if session.may_offer() {
@@ -359,7 +359,7 @@ impl Feature for Staleness {
                 }
                 return;
             }
-            (ViewKind::Staleness, StalenessChart::AfterWrite) => {
+            Picture::AfterWrite => {
                 cases.push(CaseKind::StaleRead);
                 if let Some(finding) =
                     self.windows().and_then(|plot| plot.finding(session.lab(), &snapshot.frame))
@@ -370,7 +370,7 @@ impl Feature for Staleness {
                     snapshot.caption = caption;
                 }
             }
-            (ViewKind::Staleness, _) => {
+            Picture::OverTime | Picture::Slos | Picture::Nodes => {
                 let live_chart = self.live_chart(session, &snapshot.frame);
                 snapshot.view_frame = live_chart.view_frame.clone();
                 snapshot.caption = live_chart.finding.caption.clone();
@@ -385,17 +385,16 @@ impl Feature for Staleness {
             }
             _ => {}
         }
-        if session.layout.view == ViewKind::Staleness {
+        if session.layout.view() == ViewKind::Staleness {
             let heal = (!snapshot.frame.cuts.is_empty()).then_some(Offer::Heal);
-            let is_about_node = session.layout.staleness_chart == StalenessChart::Slos
+            let is_about_node = session.layout.chart() == Picture::Slos
                 && matches!(remedy, Some(Offer::SwitchOn(_) | Offer::Restart(_) | Offer::Heal));
             let case = cases.into_iter().find(|kind| session.run.timeline.has_case(*kind));
             let offers = [
                 remedy.or(heal),
                 is_about_node.then_some(Offer::ShowNodes),
                 case.map(Offer::Show),
-                (session.layout.staleness_chart == StalenessChart::Nodes)
-                    .then_some(Offer::ShowRanges),
+                (session.layout.chart() == Picture::Nodes).then_some(Offer::ShowRanges),
                 Some(Offer::Measure),
             ];
             let offers = offers.into_iter().flatten().collect();

@@ -5,6 +5,7 @@ use std::rc::Rc;
 use ringside_lab::axis::Unit;
 use ringside_lab::frame::Frame;
 use ringside_lab::slo::{Severity, Timescale};
+use ringside_lab::story::Picture;
 use ringside_lab::views::staleness::{ClusterChange, State, Subject, changes};
 use ringside_lab::{Instant, Lab};
 use ringside_language::text;
@@ -16,7 +17,7 @@ use super::quantity::Quantity;
 use super::{NodeColumn, NodeTable, nodes, over_time, slos};
 use crate::format::thousands;
 use crate::model::ViewFrame;
-use crate::state::layout::{ChartSpan, StalenessChart};
+use crate::state::layout::ChartSpan;
 use crate::views::staleness::strips::{Figure, Mark, Series, Strip, Strips, time_axis};
 
 /// Returns the words of the worst alert, which name a symptom and never a node.
@@ -28,10 +29,10 @@ pub(crate) fn page(lab: &Lab) -> String {
 }
 
 /// Builds a chart with only the measurements, and markers for the student's own actions.
-pub(crate) fn chart_on_call(lab: &Lab, frame: &Frame, chart: StalenessChart) -> ViewFrame {
+pub(crate) fn chart_on_call(lab: &Lab, frame: &Frame, chart: Picture) -> ViewFrame {
     let Strips { time, strips, .. } = match chart {
-        StalenessChart::Nodes => return ViewFrame::Nodes(Rc::new(table_on_call(lab, frame))),
-        StalenessChart::Slos => {
+        Picture::Nodes => return ViewFrame::Nodes(Rc::new(table_on_call(lab, frame))),
+        Picture::Slos => {
             slos::chart(lab, &lab.slos(Timescale::Compressed), true, ChartSpan::WholeRun).0
         }
         _ => chart_without_phases(lab),

@@ -6,7 +6,6 @@ use crate::state::view::{StepStops, ViewPace, ViewSpec};
 
 pub(crate) const SPEC: ViewSpec = ViewSpec {
     name: "Staleness",
-    alias: None,
     title: label!("Staleness"),
     tooltip: label!("The staleness curve, charts and alerts"),
     shortcut_key: 'S',

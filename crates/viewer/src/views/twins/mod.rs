@@ -157,7 +157,7 @@ impl Twins {
     /// Returns the other run, if the Twins view is open and the other run has caught up with the shown run.
     pub(crate) fn other_run(&self, session: &Session) -> Option<&Companion> {
         let comparison = self.comparison.as_ref()?;
-        let is_shown = session.layout.view == ViewKind::Twins && comparison.has_caught_up;
+        let is_shown = session.layout.view() == ViewKind::Twins && comparison.has_caught_up;
         if is_shown { comparison.companion.as_ref().ok() } else { None }
     }
 
@@ -294,7 +294,7 @@ impl Feature for Twins {
 
     /// Advances the other run until it has caught up with the shown run, or until the deadline.
     fn work(&mut self, session: &mut Session, deadline: &Deadline) {
-        if session.layout.view != ViewKind::Twins {
+        if session.layout.view() != ViewKind::Twins {
             return;
         }
         if self
@@ -319,7 +319,7 @@ impl Feature for Twins {
     fn is_busy(&self, session: &Session) -> bool {
         let has_caught_up =
             self.comparison.as_ref().is_some_and(|comparison| comparison.has_caught_up);
-        session.layout.view == ViewKind::Twins && !has_caught_up
+        session.layout.view() == ViewKind::Twins && !has_caught_up
     }
 
     fn update(&mut self, session: &mut Session) {
@@ -328,7 +328,7 @@ impl Feature for Twins {
     }
 
     fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
-        let (ViewKind::Twins, Some(comparison)) = (session.layout.view, &self.comparison) else {
+        let (ViewKind::Twins, Some(comparison)) = (session.layout.view(), &self.comparison) else {
             return;
         };
         let now_ms = session.now_ms();

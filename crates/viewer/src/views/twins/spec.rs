@@ -1,5 +1,6 @@
 //! The policy and the messages of the Twins view.
 
+use ringside_lab::story::Picture;
 use ringside_lab::timeline::DrawnMessages;
 use ringside_lab::twins::TwinSetting;
 use ringside_language::label;
@@ -8,8 +9,7 @@ use crate::state::view::{StepStops, ViewPace, ViewSpec};
 
 pub(crate) const SPEC: ViewSpec = ViewSpec {
     name: "Twins",
-    alias: None,
-    title: label!("Twins"),
+    title: Picture::Twins.label(),
     tooltip: label!("Two runs side by side that differ in one setting"),
     shortcut_key: 'T',
     tab_id: "tab-twins",

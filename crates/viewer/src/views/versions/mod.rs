@@ -241,7 +241,7 @@ impl Feature for Versions {
     }
 
     fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
-        if session.layout.view != ViewKind::Versions {
+        if session.layout.view() != ViewKind::Versions {
             self.shown.last = None;
             return;
         }

@@ -1,5 +1,6 @@
 //! The policy and the messages of the Versions view.
 
+use ringside_lab::story::Picture;
 use ringside_lab::timeline::DrawnMessages;
 use ringside_language::label;
 
@@ -7,8 +8,7 @@ use crate::state::view::{StepStops, ViewPace, ViewSpec};
 
 pub(crate) const SPEC: ViewSpec = ViewSpec {
     name: "Versions",
-    alias: None,
-    title: label!("Versions"),
+    title: Picture::Versions.label(),
     tooltip: label!("The versions of the selected key, with their vector clocks"),
     shortcut_key: 'V',
     tab_id: "tab-versions",

@@ -6,6 +6,7 @@ use std::rc::Rc;
 
 use ringside_lab::scenario::Workload;
 use ringside_lab::settings::Order;
+use ringside_lab::story::Picture;
 use ringside_lab::views::ring::all_keys::{Access, Census};
 use ringside_lab::views::staleness::{Outcomes, are_conflicts_from_failed_writes};
 use ringside_lab::{Command, DirectedLink, Duration, Level, NodeId};
@@ -16,7 +17,7 @@ use ringside_viewer::panels::settings::{Control, SettingsMessage};
 use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::tokens::TokenChoice;
-use ringside_viewer::state::view::{RingPictureKind, ViewKind};
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::views::cases::CaseMessage;
 use ringside_viewer::views::ring::all_keys::AllKeysFrame;
 use ringside_viewer::{Chunk, Message, SelectionMessage, ViewFrame};
@@ -62,8 +63,8 @@ fn drawn(tab: &Tab) -> String {
     texts.join(" ")
 }
 
-fn picture(tab: &Tab) -> RingPictureKind {
-    tab.model().layout.ring_picture
+fn picture(tab: &Tab) -> Picture {
+    tab.model().layout.picture_of(ViewKind::Ring)
 }
 
 pub(crate) fn census(tab: &Tab) -> Rc<Census> {
@@ -89,21 +90,21 @@ fn band(tab: &Tab) -> Vec<String> {
 #[test]
 fn traffic_opens_all_keys_and_one_key_or_request_leaves_it() {
     let mut tab = under_traffic(1, 1, 2);
-    assert_eq!(picture(&tab), RingPictureKind::AllKeys);
+    assert_eq!(picture(&tab), Picture::AllKeys);
     tab.look(ViewKind::Staleness);
     tab.look(ViewKind::Ring);
-    assert_eq!(picture(&tab), RingPictureKind::AllKeys);
+    assert_eq!(picture(&tab), Picture::AllKeys);
     tab.click_write();
-    assert_eq!(picture(&tab), RingPictureKind::OneKey);
+    assert_eq!(picture(&tab), Picture::OneKey);
     tab.show_all_keys();
     tab.type_key("k4");
-    assert_eq!(picture(&tab), RingPictureKind::OneKey);
+    assert_eq!(picture(&tab), Picture::OneKey);
     tab.show_ranges();
     tab.send(Message::SwitchTraffic(false));
     tab.send(Message::SwitchTraffic(true));
-    assert_eq!(picture(&tab), RingPictureKind::Ranges);
+    assert_eq!(picture(&tab), Picture::Ranges);
     tab.click_read();
-    assert_eq!(picture(&tab), RingPictureKind::OneKey);
+    assert_eq!(picture(&tab), Picture::OneKey);
 }
 
 #[test]
@@ -112,12 +113,12 @@ fn only_its_own_address_opens_all_keys() {
     watch(&mut tab, 1_000);
     let link = tab.share();
     assert_says(&link, "lens=all-keys");
-    assert_eq!(picture(&Browser::default().open(&link)), RingPictureKind::AllKeys);
+    assert_eq!(picture(&Browser::default().open(&link)), Picture::AllKeys);
     for other in [link.replace("all-keys", "ring"), link.replace("lens=all-keys&", "")] {
-        assert_eq!(picture(&Browser::default().open(&other)), RingPictureKind::OneKey);
+        assert_eq!(picture(&Browser::default().open(&other)), Picture::OneKey);
     }
     tab.open_built_in("partition");
-    assert_eq!(picture(&tab), RingPictureKind::OneKey);
+    assert_eq!(picture(&tab), Picture::OneKey);
 }
 
 #[test]

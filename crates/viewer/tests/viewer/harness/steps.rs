@@ -5,6 +5,7 @@ use std::rc::Rc;
 use ringside_lab::frame::{Frame, OperationFrame, OutcomeFrame};
 use ringside_lab::panels::why::Explanation;
 use ringside_lab::scenario::Workload;
+use ringside_lab::story::Picture;
 use ringside_lab::{BuiltIn, Command, Instant, NodeId, Settings};
 use ringside_viewer::drawing::scene::{Scene, Size};
 use ringside_viewer::guide::ShownCaption;
@@ -13,11 +14,11 @@ use ringside_viewer::panels::why::Why;
 use ringside_viewer::pictures::scene_of;
 use ringside_viewer::runs::files::FileMessage;
 use ringside_viewer::runs::navigation::RunMessage;
-use ringside_viewer::state::layout::{CompareTable, SidePanel, StalenessChart};
+use ringside_viewer::state::layout::{CompareTable, SidePanel};
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::{RequestForm, Verb};
 use ringside_viewer::state::speed::SpeedChoice;
-use ringside_viewer::state::view::{RingPictureKind, ViewKind};
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{
     FormMessage, LayoutMessage, Message, SelectionMessage, TimeMessage, ViewModel,
 };
@@ -36,8 +37,8 @@ pub(crate) const fn at_ms(virtual_ms: u64) -> Instant {
 
 /// Returns the name that stories have for what is open: the view, or the chart of Staleness.
 pub(crate) fn shown_view(model: &ViewModel) -> String {
-    match (model.layout.view, model.layout.staleness_chart) {
-        (ViewKind::Staleness, chart) if chart != StalenessChart::AfterWrite => format!("{chart:?}"),
+    match (model.layout.view(), model.layout.chart()) {
+        (ViewKind::Staleness, chart) if chart != Picture::AfterWrite => format!("{chart:?}"),
         _ if model.layout.shows_ranges() => "Ranges".to_owned(),
         (view, _) => view.name().to_owned(),
     }
@@ -159,15 +160,15 @@ impl Tab {
     }
 
     pub(crate) fn show_ranges(&mut self) {
-        self.send(LayoutMessage::ShowRing(RingPictureKind::Ranges));
+        self.send(LayoutMessage::ShowPicture(Picture::Ranges));
     }
 
     pub(crate) fn show_all_keys(&mut self) {
-        self.send(LayoutMessage::ShowRing(RingPictureKind::AllKeys));
+        self.send(LayoutMessage::ShowPicture(Picture::AllKeys));
     }
 
     pub(crate) fn show_one_key(&mut self) {
-        self.send(LayoutMessage::ShowRing(RingPictureKind::OneKey));
+        self.send(LayoutMessage::ShowPicture(Picture::OneKey));
     }
 
     pub(crate) fn look(&mut self, view: ViewKind) {

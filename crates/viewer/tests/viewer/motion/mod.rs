@@ -57,7 +57,7 @@ pub(crate) fn assert_motion_is_lawful(tab: &Tab) {
             }
         }
         if scene.ring.is_some()
-            && model.layout.view == ViewKind::Ring
+            && model.layout.view() == ViewKind::Ring
             && !model.layout.shows_ranges()
         {
             let still = scene_of_ring(&tab.viewer, scene.size).expect("the ring");

@@ -4,6 +4,7 @@ use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use proptest::strategy::Union;
 use ringside_lab::settings::Order;
+use ringside_lab::story::Picture;
 use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Command, Duration, Instant, Level, NodeId, Person, Planned, Settings};
 use ringside_teaching::lesson::LESSONS;
@@ -13,12 +14,12 @@ use ringside_viewer::panels::find::FindMessage;
 use ringside_viewer::panels::settings::{Control, SettingsMessage};
 use ringside_viewer::runs::navigation::{RunMessage, StoryMessage};
 use ringside_viewer::state::group_action::GroupAction;
-use ringside_viewer::state::layout::{ChartSpan, SidePanel, StalenessChart};
+use ringside_viewer::state::layout::{ChartSpan, SidePanel};
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::speed::SpeedChoice;
 use ringside_viewer::state::tokens::TokenChoice;
-use ringside_viewer::state::view::{RingPictureKind, ViewKind};
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::views::gossip::GossipViewMessage;
 use ringside_viewer::views::merkle::MerkleMessage;
 use ringside_viewer::views::twins::{CompareWith, TwinsMessage};
@@ -295,8 +296,7 @@ fn views() -> BoxedStrategy<Action> {
     let panels = panels.map(Some).into_iter().chain([None]);
     prop_oneof![
         1 => one_of([ChartSpan::LastMinute, ChartSpan::WholeRun].map(LayoutMessage::SetChartSpan)),
-        1 => one_of(StalenessChart::ALL.map(LayoutMessage::ShowChart)),
-        1 => one_of(RingPictureKind::ALL.map(LayoutMessage::ShowRing)),
+        2 => one_of(Picture::ALL.map(LayoutMessage::ShowPicture)),
         3 => one_of(ViewKind::ALL.map(LayoutMessage::ShowView)),
         1 => one_of(panels.map(LayoutMessage::ShowPanel)),
         1 => one_of(["colour", "k1", ""].map(|key| SelectionMessage::SetKey(key.to_owned()))),

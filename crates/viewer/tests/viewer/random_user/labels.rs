@@ -2,13 +2,14 @@
 //! and look them up in the journal.
 
 use ringside_lab::format::share_beside_limit;
+use ringside_lab::story::Picture;
 use ringside_lab::views::staleness::Limits;
 use ringside_lab::{
     Anomaly, ClientId, Entry, EntryKind, Event, Instant, Intervention, Lab, Operation, Outcome,
     Person, RequestId, Response,
 };
 use ringside_viewer::ViewModel;
-use ringside_viewer::state::view::{RingPictureKind, ViewKind};
+use ringside_viewer::state::view::ViewKind;
 
 use super::captions::{parts, without_key_name};
 use crate::harness::Tab;
@@ -17,8 +18,8 @@ pub(super) fn check_labels(tab: &Tab) {
     let model = tab.model();
     let lab = tab.viewer.lab();
     each_label_is_a_request_or_knowledge(&model, lab);
-    if model.layout.view == ViewKind::Ring
-        && model.layout.ring_picture == RingPictureKind::OneKey
+    if model.layout.view() == ViewKind::Ring
+        && model.layout.picture_of(ViewKind::Ring) == Picture::OneKey
         && model.has_picture()
     {
         each_time_is_that_of_the_journal(tab, &model, lab);

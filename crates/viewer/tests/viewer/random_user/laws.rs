@@ -337,7 +337,7 @@ fn the_caption_offers_one_button_and_two_links(model: &ViewModel) {
         offers.iter().filter(|offer| matches!(offer, Offer::Show(_))).count() <= 1,
         "{offers:?}"
     );
-    assert!(!offers.contains(&Offer::ShowAlert) || model.layout.view == ViewKind::Staleness);
+    assert!(!offers.contains(&Offer::ShowAlert) || model.layout.view() == ViewKind::Staleness);
     let has_own_next = model.guide.has_lesson_card() || model.snapshot.example.is_some();
     assert!(!has_own_next || !model.snapshot.has_filled_offer, "two filled buttons: {offers:?}");
 }

@@ -34,8 +34,8 @@ fn final_picture(tab: &mut Tab) -> Picture {
         Some(SidePanel::Settings) => format!("{:?}", layout.settings_group),
         other => format!("{other:?}"),
     };
-    let choices = (layout.view == ViewKind::Staleness).then_some((
-        layout.staleness_chart,
+    let choices = (layout.view() == ViewKind::Staleness).then_some((
+        layout.chart(),
         layout.percentile,
         layout.chart_span,
         layout.selected_curve_time_ms,

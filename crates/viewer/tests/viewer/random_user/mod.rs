@@ -20,12 +20,12 @@ mod view_captions;
 use proptest::prelude::*;
 use proptest::sample::Index;
 use ringside_lab::Command;
+use ringside_lab::story::Picture;
 use ringside_teaching::lesson::{INCIDENTS, LESSONS};
 use ringside_test_size::large_size;
-use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
-use ringside_viewer::state::view::{RingPictureKind, ViewKind};
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{LayoutMessage, Message, Shortcut, TimeMessage};
 
 use crate::harness::Browser;
@@ -62,7 +62,7 @@ fn visit(fragment: &str, is_fixed_speed: bool, reduced_motion: bool, actions: &[
 
 #[test]
 fn a_reload_keeps_the_arrows_if_there_were_more_transfers_than_are_drawn() {
-    let show = Action::Send(LayoutMessage::ShowRing(RingPictureKind::AllKeys).into());
+    let show = Action::Send(LayoutMessage::ShowPicture(Picture::AllKeys).into());
     let play = Action::Send(Message::SwitchTraffic(true));
     let watch = |action| [play.clone(), action, show.clone(), Action::Wait(1_500), Action::Settle];
     let actions = [
@@ -101,8 +101,7 @@ fn a_lesson_goes_on_after_a_reload_once_its_code_has_come() {
 /// Lists the messages that open each view, and each chart of Staleness.
 fn every_picture() -> impl Iterator<Item = Action> {
     let views = ViewKind::ALL.map(LayoutMessage::ShowView).into_iter();
-    let charts = StalenessChart::ALL.map(LayoutMessage::ShowChart);
-    let messages = views.chain([LayoutMessage::ShowView(ViewKind::Staleness)]).chain(charts);
+    let messages = views.chain(ViewKind::Staleness.pictures().map(LayoutMessage::ShowPicture));
     messages.map(|message| Action::Send(message.into()))
 }
 
@@ -150,7 +149,7 @@ proptest! {
         mut actions in prop::collection::vec(action(), 1..12),
     ) {
         actions.splice(..0, store.into_iter().chain(is_partitioned.then_some(Action::ClickPartition)));
-        let show = Action::Send(LayoutMessage::ShowRing(RingPictureKind::AllKeys).into());
+        let show = Action::Send(LayoutMessage::ShowPicture(Picture::AllKeys).into());
         let watch = |action| [action, show.clone(), Action::Wait(1_500), Action::Settle];
         let play = Action::Send(Message::SwitchTraffic(true));
         let steps = actions.into_iter().flat_map(|action| [play.clone()].into_iter().chain(watch(action)));
@@ -161,7 +160,7 @@ proptest! {
     #[ignore = "a long run: `cargo xtask test --all` includes it"]
     fn from_the_traffic_to_its_cases(steps in prop::collection::vec((action(), any::<[Index; 2]>()), 1..5)) {
         let begin = [Action::Send(Message::SwitchTraffic(true)), Action::ClickPartition, Action::Wait(1_500)];
-        let show = Action::Send(LayoutMessage::ShowRing(RingPictureKind::AllKeys).into());
+        let show = Action::Send(LayoutMessage::ShowPicture(Picture::AllKeys).into());
         let steps = steps.into_iter().flat_map(|(action, [case, offer])| {
             [action, show.clone(), Action::Wait(1_000), Action::ClickCase(case), Action::Settle, Action::TakeOffer(offer)]
         });

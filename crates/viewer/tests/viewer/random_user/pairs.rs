@@ -2,9 +2,9 @@
 
 use std::panic::catch_unwind;
 
+use ringside_lab::story::Picture;
 use ringside_lab::{Command, Duration, NodeId};
 use ringside_test_size::large_size;
-use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{LayoutMessage, Mechanism, Message, Shortcut, ViewFrame};
@@ -173,8 +173,7 @@ fn try_pair(Pair { actions, gap_ms }: Pair) {
         faults::every_fault_in_the_chart_held(&tab);
         no_headline_hides_a_change(chart, &tab.model().snapshot.caption.headline);
     }
-    let charts = [StalenessChart::OneWrite, StalenessChart::Slos, StalenessChart::Nodes]
-        .map(LayoutMessage::ShowChart);
+    let charts = [Picture::OneWrite, Picture::Slos, Picture::Nodes].map(LayoutMessage::ShowPicture);
     let views = [
         ViewKind::Ring,
         ViewKind::Versions,

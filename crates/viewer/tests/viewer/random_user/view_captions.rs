@@ -2,12 +2,12 @@
 //! beside the caption, or in the cluster.
 
 use ringside_lab::format::moment;
+use ringside_lab::story::Picture;
 use ringside_lab::views::merkle::{ExchangeEnding, ExchangeFrame, ShownNode, ShownTrees};
 use ringside_lab::views::ring::Caption;
 use ringside_lab::views::versions::{ClockEntry, Lineage, LineageVersion, WriteOutcome};
 use ringside_planning::compare::QuorumChoice;
 use ringside_viewer::format::short_value;
-use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::views::gossip::{GossipFrame, Opinion};
 use ringside_viewer::views::merkle::MerkleFrame;
@@ -32,7 +32,7 @@ pub(crate) fn every_view_caption_agrees_with_its_picture(model: &ViewModel) {
     }
     let caption = &without_subject(caption, snapshot);
     let check = |text: &str| match &snapshot.view_frame {
-        ViewFrame::Strips(chart) if model.layout.staleness_chart == StalenessChart::Slos => {
+        ViewFrame::Strips(chart) if model.layout.chart() == Picture::Slos => {
             of_slos(text, chart, snapshot)
         }
         ViewFrame::Strips(chart) => of_over_time(text, chart, snapshot),
@@ -97,12 +97,12 @@ fn of_predictions(text: &str, model: &ViewModel) -> Option<bool> {
     let frame = &model.snapshot.frame;
     let guarantee = frame.read_guarantee.describe_simply();
     Some(if text == "Which R and W meet your SLOs?" {
-        model.layout.view == ViewKind::Compare
+        model.layout.view() == ViewKind::Compare
     } else if let ViewFrame::Compare(compared) = &model.snapshot.view_frame {
         // The tests of `planning` check the answer itself.
         compared.table.present().quorum == frame.quorum
             && compared.answer.as_ref()?.caption.headline == text
-    } else if model.layout.view == ViewKind::Compare {
+    } else if model.layout.view() == ViewKind::Compare {
         let [r, w, rest] = parts(text, "R *, W *: *")?;
         [r, w] == [frame.quorum.r(), frame.quorum.w()].map(|size| size.to_string())
             && rest == guarantee

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::story::View;
+use ringside_lab::story::Picture;
 use ringside_lab::views::ring::{Narration, ring_frame};
 use ringside_lab::views::tiles;
 use ringside_lab::{Focus, Lab};
@@ -27,10 +27,10 @@ pub fn demo_miniatures(demo: Demo, lesson: &Lesson) -> Option<Vec<Scene>> {
     let mut marks = Rc::<ValueMarks>::default();
     ValueMarks::assign_shared(&mut marks, &shown_values(&frame, &ring));
     let second = match demo.view {
-        View::Diagram => Some(tiles::messages(&lab, &frame)),
-        View::Versions => Some(tiles::versions(&lab, &frame)),
-        View::Merkle => Some(tiles::merkle(&lab, &frame, None)),
-        View::OverTime => Some(tiles::staleness(&lab, false)),
+        Picture::Messages => Some(tiles::messages(&lab, &frame)),
+        Picture::Versions => Some(tiles::versions(&lab, &frame)),
+        Picture::Merkle => Some(tiles::merkle(&lab, &frame, None)),
+        Picture::OverTime => Some(tiles::staleness(&lab, false)),
         _ => None,
     };
     Some(

@@ -8,6 +8,7 @@ use std::rc::Rc;
 use ringside_lab::fault_history::faults_since;
 use ringside_lab::format::first_few;
 use ringside_lab::frame::last_user_request;
+use ringside_lab::story::Picture;
 use ringside_lab::timeline::WriteReplay;
 use ringside_lab::views::ring::Caption;
 use ringside_lab::views::staleness::one_write::{Lane, OneWrite};
@@ -23,7 +24,7 @@ use crate::environment::Deadline;
 use crate::format::short_key;
 use crate::model::{Snapshot, ViewFrame};
 use crate::session::Session;
-use crate::state::layout::{ChartChooser, StalenessChart};
+use crate::state::layout::ChartChooser;
 use crate::state::offer::Offer;
 
 /// The most lanes in the tile.
@@ -56,16 +57,16 @@ pub(super) fn choose_chart(session: &mut Session) {
         .and_then(|request| session.run.operation(request))
         .filter(|request| Some(request.invoked) >= traffic_end);
     let is_of_traffic = lab.workload().on || (traffic_end.is_some() && own_request.is_none());
-    let is_open = match (session.layout.chart_chooser, session.layout.staleness_chart) {
+    let is_open = match (session.layout.chart_chooser, session.layout.chart()) {
         (ChartChooser::Traffic, _) => true,
-        (ChartChooser::Name, StalenessChart::OverTime) => {
+        (ChartChooser::Name, Picture::OverTime) => {
             own_request.is_some_and(|request| request.operation == Operation::Get)
         }
         _ => false,
     };
     if is_open {
-        let chart = if is_of_traffic { StalenessChart::OverTime } else { StalenessChart::OneWrite };
-        session.layout.show_chart(chart, ChartChooser::Traffic);
+        let chart = if is_of_traffic { Picture::OverTime } else { Picture::OneWrite };
+        session.layout.choose_chart(chart, ChartChooser::Traffic);
     }
 }
 
