@@ -34,11 +34,11 @@ pub(crate) fn App(AppProps { runtime }: &AppProps) -> Html {
     });
     use_shortcuts(runtime);
     let look =
-        (runtime.clone(), model.layout.theme, model.presentation, model.snapshot.has_second_window);
-    use_effect_with(look, |(runtime, theme, presentation, _)| {
+        (runtime.clone(), model.layout.theme, model.stage.mode, model.stage.has_second_window);
+    use_effect_with(look, |(runtime, theme, mode, _)| {
         let root = gloo::utils::document_element();
         _ = root.set_attribute("data-theme", theme.name());
-        _ = root.set_attribute("data-layout", presentation.name());
+        _ = root.set_attribute("data-layout", mode.name());
         runtime.read_colours();
     });
     use_effect_with(model.title.clone(), |title| {

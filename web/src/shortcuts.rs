@@ -4,7 +4,6 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use gloo::events::{EventListener, EventListenerOptions};
-use ringside_viewer::state::layout::DisplayMode;
 use ringside_viewer::{Message, Shortcut, ViewModel};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
@@ -86,8 +85,7 @@ fn press(event: &KeyboardEvent, runtime: &Runtime, led: bool) {
         return;
     }
     let key = letter.unwrap_or_else(|| event.key());
-    let on_stage =
-        if model.presentation == DisplayMode::Stage { keys::stage_shortcut(&key) } else { None };
+    let on_stage = if model.stage.is_on() { keys::stage_shortcut(&key) } else { None };
     let Some(shortcut) = on_stage.or_else(|| keys::global_shortcut(&key, event.shift_key())) else {
         return;
     };
@@ -175,7 +173,7 @@ fn is_taken(event: &KeyboardEvent, model: &ViewModel, led: bool) -> bool {
     };
     // The remote also works from the menus of Stage's bar.
     let is_for_remote =
-        model.has_stage_bar() && matches!(event.key().as_str(), "PageUp" | "PageDown");
+        model.stage.has_bar() && matches!(event.key().as_str(), "PageUp" | "PageDown");
     let asking = if is_for_remote { "dialog" } else { "dialog, [popover]" };
     let asked = target.closest(asking).ok().flatten().is_some();
     asked || target.matches(&taken).unwrap_or(false) || (may_scroll && page_scrolls())

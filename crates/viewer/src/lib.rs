@@ -58,7 +58,7 @@ pub use message::{
     Shortcut, TimeMessage, ViewMessage, WindowMessage,
 };
 pub use model::{
-    Feature, FoldedControls, LoadedFeature, Snapshot, StageLook, StateLine, ViewFrame, ViewModel,
+    Feature, FoldedControls, LoadedFeature, Snapshot, StateLine, ViewFrame, ViewModel,
 };
 pub use session::{Change, ReplayProgress, Session};
 pub use state::mechanism::Mechanism;

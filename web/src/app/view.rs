@@ -47,7 +47,7 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
     let story_bar = story.map_or_default(|story| story_bar(runtime, story));
     let view = model.layout.view();
     let has_store = !model.guide.shows_figure();
-    let has_stage_bar = model.has_stage_bar();
+    let has_stage_bar = model.stage.has_bar();
     let has_tabs = has_store && !has_stage_bar && (!model.is_lesson_shown() || model.has_tiles());
     let class = classes!(
         "screen",
@@ -61,7 +61,7 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
             FoldedControls::AllButBasics => "is-folded is-basic",
         }),
         model.is_lesson_shown().then_some("has-lesson"),
-        model.snapshot.has_second_window.then_some("has-second-window"),
+        model.stage.has_second_window.then_some("has-second-window"),
         (!model.has_picture() || model.selection.hides(RingDetail::Votes))
             .then_some("hides-quorum"),
     );
@@ -161,7 +161,7 @@ fn side(runtime: &Runtime, model: &ViewModel) -> Html {
     }
     html! {
         <div class="side">
-            if !model.has_stage_bar() { { controls(runtime, model) } }
+            if !model.stage.has_bar() { { controls(runtime, model) } }
             if model.guide.has_lesson_card() {
                 <div class="card side-panel lesson-card" hidden={panel.is_some()}>{ chunk(runtime, model, Chunk::Lessons) }</div>
             }

@@ -48,7 +48,7 @@ pub(crate) fn bar(runtime: &Runtime, model: &ViewModel) -> Html {
             </button>
             { teach_and_manual(runtime) }
             { share_button(runtime, model) }
-            <button type="button" class="bar-stage" aria-keyshortcuts="Alt+L L" aria-pressed={model.layout.is_stage_on.to_string()}
+            <button type="button" class="bar-stage" aria-keyshortcuts="Alt+L L" aria-pressed={model.stage.is_on().to_string()}
                 onclick={runtime.send_callback(LayoutMessage::ToggleStage)}>{ text!("Stage") }</button>
             <button type="button" aria-label={text!("Menu")} popovertarget={MAIN_MENU}>{ icon(Icon::More) }</button>
             { main_menu(runtime, model) }

@@ -7,9 +7,10 @@ use ringside_viewer::state::language::Language;
 use ringside_viewer::state::layout::{Dialog, SidePanel, TabStyle};
 use ringside_viewer::state::notice::Notice;
 use ringside_viewer::state::puzzle_address;
+use ringside_viewer::state::stage::Controls;
 use ringside_viewer::state::theme::Theme;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{Chunk, LayoutMessage, Message, StageLook, ViewModel, WindowMessage};
+use ringside_viewer::{Chunk, LayoutMessage, Message, ViewModel, WindowMessage};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::HtmlElement;
@@ -111,11 +112,11 @@ pub(crate) fn main_menu(runtime: &Runtime, model: &ViewModel) -> Html {
     let entries = html! {
         <div>
             // An entry that left the document during its own click would not close the menu.
-            <div hidden={model.stage == StageLook::Ordinary}>
+            <div hidden={model.stage.controls == Controls::Ordinary}>
                 { entry(text!("Leave Stage"), LayoutMessage::ToggleStage.into()) }
             </div>
             <div hidden={!model.can_redo}>{ entry(text!("Redo"), Message::Redo) }</div>
-            if model.has_stage_bar() {
+            if model.stage.has_bar() {
                 { dialog_entry(runtime, MAIN_MENU, text!("Runs"), Dialog::Runs) }
                 <button type="button" onclick={runtime.callback(open_share_menu)}>{ text!("Share") }</button>
                 { dialog_entry(runtime, MAIN_MENU, text!("Export a report or a file"), Dialog::Export) }

@@ -21,7 +21,7 @@ pub(crate) use menus::{
     MAIN_MENU, SHARE_MENU, dialog_entry, keep_offline, main_menu, menu, menu_entry, share_button,
 };
 pub(crate) use notice_bar::{copy_dialog, notices, retry_buttons};
-pub(crate) use sentence::{CHOICES, VIEW_TOOLS, caption_content, sentence, sentence_with};
+pub(crate) use sentence::{CHOICES, caption_content, place_beside_offers, sentence, sentence_with};
 pub(crate) use side_panel::PanelFrame;
 pub(crate) use skip_links::{skip_links, skip_to_next_step};
 pub(crate) use step_row::StepButtons;

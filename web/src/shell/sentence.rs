@@ -16,9 +16,6 @@ use crate::widgets::{Icon, icon};
 /// The element id of the place under a question, into which a lesson renders its choices.
 pub(crate) const CHOICES: &str = "caption-choices";
 
-/// The element id of the place beside the offers, where Stage has the controls of the view.
-pub(crate) const VIEW_TOOLS: &str = "caption-tools";
-
 /// A longer second line gets smaller letters, and may wrap.
 const MAX_DETAIL_LETTERS: usize = 72;
 
@@ -58,7 +55,7 @@ pub(crate) fn sentence_with(
                     { offers(runtime, model) }
                 }
             </div>
-            <div id={VIEW_TOOLS} />
+            { Html::VRef(place_beside_offers().into()) }
         </div>
     }
 }
@@ -96,7 +93,7 @@ pub(crate) fn caption_content(model: &ViewModel, narration: fn(&str) -> Html) ->
             <>
                 <p><small>{ context }</small><b>{ question }</b></p>
                 // Only the second window shows this list. The first has the lesson's buttons.
-                if model.snapshot.has_second_window {
+                if model.stage.has_second_window {
                     { choice_list(choices) }
                 }
             </>
@@ -162,4 +159,16 @@ fn offers(runtime: &Runtime, model: &ViewModel) -> Html {
             }
         </div>
     }
+}
+
+/// Returns the element in which Stage has the controls of the view. It outlives the caption, so a view never has to look for it.
+pub(crate) fn place_beside_offers() -> web_sys::Element {
+    thread_local! {
+        static PLACE: web_sys::Element = {
+            let place = gloo::utils::document().create_element("div").expect("the tag is valid");
+            place.set_id("caption-tools");
+            place
+        };
+    }
+    PLACE.with(Clone::clone)
 }

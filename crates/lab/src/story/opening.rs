@@ -88,8 +88,6 @@ pub fn scenario() -> Scenario {
     let preloads = OTHER_KEYS
         .map(|(key, value)| Command::Preload { key: key.to_owned(), value: value.to_owned() });
     let commands = preloads.into_iter().chain([put(0)]);
-    let mut store = Settings::default();
-    store.anti_entropy.depth = SMALL_TREE_DEPTH;
     Scenario {
         title: TITLE.english().to_owned(),
         description: label!(
@@ -99,7 +97,7 @@ pub fn scenario() -> Scenario {
         .english()
         .to_owned(),
         seed: SEED,
-        store,
+        store: settings(),
         cluster: Cluster {
             nodes: NODES,
             tokens: Tokens::evenly_spaced(NODES),
@@ -112,6 +110,13 @@ pub fn scenario() -> Scenario {
         events: commands.map(|command| Event { at: Duration::ZERO, command }).collect(),
         ..Scenario::default()
     }
+}
+
+/// Returns the settings of the store in [`scenario`].
+pub fn settings() -> Settings {
+    let mut settings = Settings::default();
+    settings.anti_entropy.depth = SMALL_TREE_DEPTH;
+    settings
 }
 
 /// Whether `other` is the scenario of the opening. Its seed and its cluster may differ, as they do with virtual nodes and

@@ -10,4 +10,4 @@ pub use feature::{Feature, LoadedFeature};
 use offer_row::OfferRow;
 pub use snapshot::{Snapshot, ViewFrame};
 pub use state_line::StateLine;
-pub use view_model::{FoldedControls, StageLook, ViewModel};
+pub use view_model::{FoldedControls, ViewModel};

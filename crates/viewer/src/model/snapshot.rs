@@ -179,8 +179,6 @@ pub struct Snapshot {
     pub traffic_coordinators: CoordinatorChoice,
     /// The link that "Share" has copied last.
     pub share: Option<Rc<ShareFrame>>,
-    /// Whether a second window shows the run.
-    pub has_second_window: bool,
 }
 
 /// A snapshot equals only itself. Components compare their properties on every render, and a snapshot is too large to
@@ -295,7 +293,6 @@ impl Snapshot {
             settings: Rc::default(),
             traffic_coordinators: CoordinatorChoice::default(),
             share: None,
-            has_second_window: session.has_second_window,
         }
     }
 

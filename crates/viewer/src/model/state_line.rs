@@ -52,7 +52,7 @@ impl ViewModel {
             size("R", frame.quorum.r(), frame.levels.read),
             size("W", frame.quorum.w(), frame.levels.write),
         ];
-        let usual = opening::scenario().store;
+        let usual = opening::settings();
         let changed = Mechanism::MAIN
             .into_iter()
             .filter(|mechanism| mechanism.is_on(&frame.settings) != mechanism.is_on(&usual));

@@ -22,12 +22,13 @@ use crate::state::disclosures::Disclosure;
 use crate::state::embedding::Embedding;
 use crate::state::history::Origin;
 use crate::state::language::Language;
-use crate::state::layout::{DisplayMode, Layout, ReviewPage, SidePanel, TabStyle};
+use crate::state::layout::{Layout, ReviewPage, SidePanel, TabStyle};
 use crate::state::notice::Notice;
 use crate::state::offer::GuideKind;
 use crate::state::request_form::RequestForm;
 use crate::state::selection::Selection;
 use crate::state::speed::SpeedChoice;
+use crate::state::stage::Stage;
 use crate::state::step_row::NextStep;
 use crate::state::storage::StorageKey;
 use crate::state::theme::Theme;
@@ -69,12 +70,8 @@ pub struct ViewModel {
     pub form: RequestForm,
     /// The open view, panel and dialog, and the display preferences.
     pub layout: Layout,
-    /// The kind of display that the app is laid out for.
-    pub presentation: DisplayMode,
-    /// How Stage is laid out.
-    pub stage: StageLook,
-    /// Whether the class sees the side column's card of N, R and W. Otherwise the ring states the rule itself.
-    pub has_quorum_panel: bool,
+    /// The effects of Stage and of the second window.
+    pub stage: Stage,
     /// The number by which the second window knows this tab.
     pub tab_id: String,
     /// How the app is embedded in another page, or `None` if it is not embedded.
@@ -101,34 +98,6 @@ pub struct ViewModel {
     pub(crate) chunks: Chunks,
 }
 
-/// How Stage is laid out.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum StageLook {
-    /// It has the ordinary layout, or is off.
-    Ordinary,
-    /// It has the ordinary layout until the user closes "All controls".
-    AllControls,
-    /// The picture has the whole width, above one bar.
-    Bar,
-    /// Like `Bar`, but something is being presented, so that the controls rest until the user reaches for them.
-    Presenting,
-}
-
-impl StageLook {
-    fn new(session: &Session, snapshot: &Snapshot) -> Self {
-        let is_presenting = match &snapshot.lecture {
-            Some(lecture) => !lecture.is_away,
-            None => session.is_guide_presented(),
-        };
-        match (session.suits_stage_bar(), session.has_stage_bar()) {
-            (false, _) => Self::Ordinary,
-            (true, false) => Self::AllControls,
-            (true, true) if is_presenting => Self::Presenting,
-            (true, true) => Self::Bar,
-        }
-    }
-}
-
 /// The controls that a phone folds away.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FoldedControls {
@@ -141,22 +110,12 @@ pub enum FoldedControls {
 impl ViewModel {
     /// Returns the one page of a review that Stage or the second window shows. Elsewhere, the review is whole.
     pub fn review_page(&self) -> Option<ReviewPage> {
-        self.is_projected().then_some(self.layout.review_page)
-    }
-
-    /// Whether Stage shows the picture across the whole width, above one bar.
-    pub const fn has_stage_bar(&self) -> bool {
-        matches!(self.stage, StageLook::Bar | StageLook::Presenting)
-    }
-
-    /// Whether a class sees the picture, on Stage or in a second window.
-    pub fn is_projected(&self) -> bool {
-        self.presentation == DisplayMode::Stage || self.snapshot.has_second_window
+        self.stage.is_projected.then_some(self.layout.review_page)
     }
 
     /// Returns the panel beside the picture. The bar of Stage leaves out the script of an example.
     pub fn shown_panel(&self) -> Option<SidePanel> {
-        self.layout.panel.filter(|panel| *panel != SidePanel::Script || !self.has_stage_bar())
+        self.layout.panel.filter(|panel| *panel != SidePanel::Script || !self.stage.has_bar())
     }
 
     /// Whether the open lecture, story or typed example has a next step (`is_forward`) or a previous step.
@@ -197,14 +156,10 @@ impl ViewModel {
                 .get(StorageKey::Student)
                 .unwrap_or_default()
                 .to_owned(),
-            stage: StageLook::new(session, &snapshot),
-            has_quorum_panel: !(session.has_stage_bar()
-                || session.is_making_handout()
-                || session.embedding().is_some()
-                || snapshot
-                    .example
-                    .as_ref()
-                    .is_some_and(|example| !example.is_presenting_script())),
+            stage: match &snapshot.lecture {
+                Some(lecture) => session.stage_while(!lecture.is_away),
+                None => session.stage(),
+            },
             tab_id: session.environment.tab_id.clone(),
             snapshot,
             scenario: session.run.scenario.clone(),
@@ -217,7 +172,6 @@ impl ViewModel {
             selection,
             form: session.request_form(),
             layout,
-            presentation: session.presentation(),
             embedding: session.embedding(),
             language: session.environment.language,
             can_undo: session.next_entry(Direction::Undo).is_some(),
@@ -272,7 +226,7 @@ impl ViewModel {
         self.layout.tabs == TabStyle::Tiles
             && !self.snapshot.tiles.is_empty()
             && !self.has_outline()
-            && !self.has_stage_bar()
+            && !self.stage.has_bar()
     }
 
     /// Whether leaving the app would lose a graded class, or a lecture that the browser has not stored.
@@ -300,7 +254,7 @@ impl ViewModel {
     pub fn stale_count(&self) -> Option<&str> {
         let place = ViewKind::ALL.iter().position(|view| *view == ViewKind::Staleness)?;
         let is_in_picture = self.layout.view() == ViewKind::Staleness
-            || (self.presentation == DisplayMode::Stage && self.layout.shows_all_keys());
+            || (self.stage.is_on() && self.layout.shows_all_keys());
         Some(&self.snapshot.tiles.get(place).filter(|_| !is_in_picture)?.line)
     }
 
@@ -347,9 +301,7 @@ impl ViewModel {
 
     /// Whether the buttons of a presenter's remote control work even inside a text field or in a document that scrolls.
     pub fn captures_presenter_keys(&self) -> bool {
-        self.leading_mode.is_some()
-            || self.is_presenting_lecture()
-            || self.presentation == DisplayMode::Stage
+        self.leading_mode.is_some() || self.is_presenting_lecture() || self.stage.is_on()
     }
 
     /// Whether `chunk` and all chunks that it depends on are installed.

@@ -43,10 +43,12 @@ impl Feature for UrlWriter {
             UrlMessage::LeavePage => {
                 store_run_in_tab(session);
                 if session.embedding().is_none() {
-                    let stage = if session.layout.is_stage_on { "on" } else { "" };
+                    let stage = if session.stage().is_on() { "on" } else { "" };
                     session.save_in_browser(StorageKey::Stage, stage);
-                    let tab_id =
-                        session.has_second_window.then(|| session.environment.tab_id.clone());
+                    let tab_id = session
+                        .stage()
+                        .has_second_window
+                        .then(|| session.environment.tab_id.clone());
                     session.save_in_browser(StorageKey::SecondWindow, &tab_id.unwrap_or_default());
                 }
             }

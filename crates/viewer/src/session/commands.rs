@@ -346,7 +346,7 @@ impl Session {
     /// Keeps the run as it was before a command in its past.
     fn keep_branch(&mut self, left: Timeline) {
         let old_branch = self.run.branches.name().short_name();
-        let mut text = if self.has_stage_bar() {
+        let mut text = if self.stage().has_bar() {
             text!(
                 "You started a new branch. The timeline, under All controls, still has {kept}.",
                 kept = old_branch

@@ -11,7 +11,7 @@ use crate::chunk::Chunk;
 use crate::message::LayoutMessage;
 use crate::state::disclosures::Disclosure;
 use crate::state::embedding::Embedding;
-use crate::state::layout::{ChartChooser, CompareTable, DisplayMode, SettingsGroup, SidePanel};
+use crate::state::layout::{ChartChooser, CompareTable, SettingsGroup, SidePanel};
 use crate::state::open_panel::OpenPanel;
 use crate::state::place::Step;
 use crate::state::storage::StorageKey;
@@ -27,7 +27,7 @@ impl Session {
             LayoutMessage::ShowPicture(picture) => self.choose_picture(picture),
             // The script gives the plot away, so the class sees it only among all controls.
             LayoutMessage::ShowPanel(Some(SidePanel::Script)) => {
-                self.layout.shows_all_controls = self.layout.is_stage_on;
+                self.open_all_controls();
                 self.show_panel(Some(SidePanel::Script));
             }
             // The worst case on the ring has no button that closes it.
@@ -50,8 +50,9 @@ impl Session {
             }
             LayoutMessage::ToggleDisclosure(disclosure) => self.toggle_disclosure(disclosure),
             LayoutMessage::SetTabs(style) => self.layout.tabs = style,
-            LayoutMessage::ToggleStage => self.set_stage(!self.layout.is_stage_on),
-            LayoutMessage::ShowAllControls(are_shown) => self.show_all_controls(are_shown),
+            LayoutMessage::ToggleStage => self.set_stage(!self.stage().is_on()),
+            LayoutMessage::ShowAllControls(true) => self.open_all_controls(),
+            LayoutMessage::ShowAllControls(false) => self.close_all_controls(),
             LayoutMessage::SetTheme(theme) => {
                 self.layout.theme = theme;
                 self.save_in_browser(StorageKey::Theme, theme.name());
@@ -196,16 +197,6 @@ impl Session {
         }
     }
 
-    /// Returns the kind of display to lay the app out for. The second window (`Embedding::SecondWindow`) always uses
-    /// Stage.
-    pub(crate) fn presentation(&self) -> DisplayMode {
-        match self.embedding() {
-            Some(Embedding::Interactive | Embedding::ReadOnly) => DisplayMode::Embedded,
-            None if !self.layout.is_stage_on || self.is_making_handout() => DisplayMode::Window,
-            None | Some(Embedding::SecondWindow) => DisplayMode::Stage,
-        }
-    }
-
     /// Requests each required chunk that has never been requested. A failed download is retried only when the user asks
     /// for a retry.
     pub(crate) fn load_required_chunks(&mut self) {
@@ -224,7 +215,7 @@ impl Session {
             return vec![Chunk::SecondWindow];
         }
         let mut chunks = Vec::from_iter(self.lecture.as_ref().map(|_| Chunk::Lecture));
-        chunks.extend((self.layout.is_stage_on || self.has_second_window).then_some(Chunk::Stage));
+        chunks.extend(self.stage().is_projected.then_some(Chunk::Stage));
         if self.guide.is_in_incident() {
             chunks.extend([Chunk::Incident, Chunk::Url, Chunk::Overlays]);
             return chunks;

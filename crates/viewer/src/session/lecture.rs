@@ -5,6 +5,7 @@ use crate::message::{LectureChange, LectureMessage, Message, SelectionMessage, S
 use crate::state::layout::SidePanel;
 use crate::state::lecture::LectureMode;
 use crate::state::offer::Offer;
+use crate::state::stage::Controls;
 
 impl Session {
     /// Returns what an input means to the open lecture, or `None` if it has its usual meaning.
@@ -14,7 +15,7 @@ impl Session {
             matches!(self.layout.panel, None | Some(SidePanel::Script))
                 && self.selection.nodes.is_empty()
                 && self.selection.menu.is_none()
-                && !self.layout.shows_all_controls
+                && self.stage().controls != Controls::All
         };
         Some(match (message, is_editing) {
             (Message::Shortcut(Shortcut::AddStep), true) => {
@@ -55,6 +56,6 @@ impl Session {
 
     /// Whether a lecture is shown to a class, so that what happens in it is nobody's progress.
     pub(crate) fn is_lecture_on_stage(&self) -> bool {
-        (self.lecture.is_some() && self.layout.is_stage_on) || self.is_making_handout()
+        (self.lecture.is_some() && self.stage().is_on()) || self.is_making_handout()
     }
 }

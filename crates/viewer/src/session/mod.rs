@@ -145,8 +145,7 @@ pub struct Session {
     /// The first offer of the last snapshot, which a presenter's remote takes.
     pub(crate) first_offer: Option<Offer>,
 
-    /// Whether a second window shows the run.
-    pub(crate) has_second_window: bool,
+    stage_switches: stage::StageSwitches,
     /// Whether the browser has refused to store the student's progress.
     pub(crate) is_progress_unstored: bool,
     /// Whether the user has moved the pointer or pressed a key. Until then, the app preloads no further code.
@@ -198,7 +197,7 @@ impl Session {
             remark: None,
             headline: headline::Headline::default(),
             first_offer: None,
-            has_second_window: false,
+            stage_switches: stage::StageSwitches::default(),
             is_progress_unstored: false,
             has_user_interacted: false,
             chunks: Chunks::default(),
@@ -211,8 +210,10 @@ impl Session {
             clock,
             environment,
         };
-        session.layout.is_stage_on = session.embedding().is_none()
-            && session.environment.storage.get(StorageKey::Stage) == Some("on");
+        session.set_stage(
+            session.embedding().is_none()
+                && session.environment.storage.get(StorageKey::Stage) == Some("on"),
+        );
         session.find_second_window();
         session.run.scenario.names.use_in_texts();
         session.select_first_key();

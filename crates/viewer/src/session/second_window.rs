@@ -21,7 +21,7 @@ impl Session {
             // A duplicate of this tab copies its storage, and must not send too.
             self.save_in_browser(StorageKey::SecondWindow, "");
             self.load_chunk(Chunk::SecondWindow);
-            self.has_second_window = true;
+            self.set_second_window(true);
         }
     }
 
@@ -34,14 +34,14 @@ impl Session {
                     self.environment.app_url
                 )));
                 self.load_chunk(Chunk::SecondWindow);
-                self.has_second_window = true;
+                self.set_second_window(true);
                 if self.environment.is_in_frame {
                     let text = text!("In a frame, the second window may stay empty.");
                     self.notify(Notice::framed(text));
                 }
             }
             WindowMessage::Blocked => {
-                self.has_second_window = false;
+                self.set_second_window(false);
                 let text = text!("The browser has blocked the second window.");
                 if self.environment.is_in_frame {
                     self.notify(Notice::framed(text));
@@ -49,7 +49,7 @@ impl Session {
                     self.refuse(text);
                 }
             }
-            WindowMessage::Connected(is_connected) => self.has_second_window = is_connected,
+            WindowMessage::Connected(is_connected) => self.set_second_window(is_connected),
         }
     }
 }

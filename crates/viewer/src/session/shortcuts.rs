@@ -53,7 +53,9 @@ impl Session {
             Shortcut::DeselectNodes => {
                 let has_own_panel =
                     self.layout.panel.is_some_and(|panel| panel != SidePanel::Script);
-                self.layout.shows_all_controls &= has_own_panel || !self.selection.nodes.is_empty();
+                if !has_own_panel && self.selection.nodes.is_empty() {
+                    self.close_all_controls();
+                }
                 self.selection.clear_nodes();
                 self.show_panel(None);
             }

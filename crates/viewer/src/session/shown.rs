@@ -22,7 +22,7 @@ use super::{Playback, Session};
 use crate::drawing::values::ValueMarks;
 use crate::effect::Timer;
 use crate::guide::Pacer;
-use crate::state::layout::{DisplayMode, SidePanel};
+use crate::state::layout::SidePanel;
 use crate::state::motion::Motion;
 use crate::state::pace::{Pace, SkippedTime};
 use crate::state::timeline_position::TimelinePosition;
@@ -127,7 +127,7 @@ impl Session {
         if self.layout.view() != ViewKind::Staleness
             || !self.lab().workload().on
             || self.shows_alerts()
-            || self.presentation() == DisplayMode::Stage
+            || self.stage().is_on()
             || !self.may_offer()
             || self.guide.lesson().is_some()
         {
@@ -270,7 +270,7 @@ impl Session {
             });
         }
         // To a class, the still dots of background messages look like dirt on the screen.
-        let is_still = !self.is_playing() && self.is_projected();
+        let is_still = !self.is_playing() && self.stage().is_projected;
         if self.layout.shows_ranges() || (is_still && self.layout.view() != ViewKind::Gossip) {
             messages.retain(|message| message.contents.is_some());
         }

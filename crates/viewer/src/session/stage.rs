@@ -1,26 +1,78 @@
-//! Stage, the display mode for projectors: whether it has its bar, and when its controls may rest.
+//! Stage, the display mode for projectors, and the second window: their switches, and the effects that follow from them.
 
 use ringside_lab::Levels;
 use ringside_lab::story::RingDetail;
 
 use super::Session;
 use crate::guide::ExamplePosition;
-use crate::state::layout::{DisplayMode, SidePanel};
+use crate::state::embedding::Embedding;
+use crate::state::layout::SidePanel;
 use crate::state::lecture::LectureMode;
 use crate::state::offer::GuideKind;
+use crate::state::stage::{Controls, DisplayMode, Stage};
+
+/// What the user has switched on. Other modules read only the [`Stage`] that follows from it.
+#[derive(Default)]
+pub(super) struct StageSwitches {
+    is_on: bool,
+    shows_all_controls: bool,
+    has_second_window: bool,
+}
 
 impl Session {
-    /// Enters or leaves Stage. It begins with its bar.
-    pub(crate) const fn set_stage(&mut self, is_on: bool) {
-        self.layout.is_stage_on = is_on;
-        self.layout.shows_all_controls = false;
+    /// Returns the effects of Stage outside a lecture, or wherever it does not matter whether the controls rest.
+    pub(crate) fn stage(&self) -> Stage {
+        self.stage_while(self.is_guide_presented())
     }
 
-    /// Opens or closes "All controls", which also has the script of a presented example.
-    pub(super) fn show_all_controls(&mut self, are_shown: bool) {
-        self.layout.shows_all_controls = are_shown;
-        if are_shown
-            && self.layout.panel.is_none()
+    /// Returns the effects of Stage. Its controls rest if something `is_presented`.
+    pub(crate) fn stage_while(&self, is_presented: bool) -> Stage {
+        let StageSwitches { is_on, shows_all_controls, has_second_window } = self.stage_switches;
+        let mode = match self.embedding() {
+            Some(Embedding::Interactive | Embedding::ReadOnly) => DisplayMode::Embedded,
+            None if !is_on || self.is_making_handout() => DisplayMode::Window,
+            None | Some(Embedding::SecondWindow) => DisplayMode::Stage,
+        };
+        let projects_controls = self.guide.lesson().is_some() || self.guide.is_in_puzzle();
+        let has_example_editor = !self.guide.example().is_none_or(ExamplePosition::is_presenting);
+        let has_outline =
+            self.lecture.as_ref().is_some_and(|lecture| lecture.mode == LectureMode::Editing);
+        let needs_room = projects_controls || has_example_editor || has_outline;
+        let controls = match mode {
+            DisplayMode::Window | DisplayMode::Embedded => Controls::Ordinary,
+            DisplayMode::Stage if needs_room || self.environment.is_window_small => {
+                Controls::Ordinary
+            }
+            DisplayMode::Stage if shows_all_controls => Controls::All,
+            DisplayMode::Stage if is_presented => Controls::RestingBar,
+            DisplayMode::Stage => Controls::Bar,
+        };
+        Stage {
+            mode,
+            controls,
+            is_projected: mode == DisplayMode::Stage || has_second_window,
+            has_second_window,
+            projects_controls,
+            has_quorum_panel: matches!(controls, Controls::Ordinary | Controls::All)
+                && self.embedding().is_none()
+                && !(self.is_making_handout() || has_example_editor || self.guide.shows_figure()),
+        }
+    }
+
+    /// Enters or leaves Stage. It begins with its bar.
+    pub(crate) const fn set_stage(&mut self, is_on: bool) {
+        self.stage_switches.is_on = is_on;
+        self.close_all_controls();
+    }
+
+    pub(super) const fn set_second_window(&mut self, is_open: bool) {
+        self.stage_switches.has_second_window = is_open;
+    }
+
+    /// Opens "All controls" on Stage, which also has the script of a presented example.
+    pub(super) fn open_all_controls(&mut self) {
+        self.stage_switches.shows_all_controls = self.stage_switches.is_on;
+        if self.layout.panel.is_none()
             && self.guide.example().is_some_and(ExamplePosition::is_presenting)
             && !self.guide.shows_figure()
         {
@@ -28,31 +80,15 @@ impl Session {
         }
     }
 
-    /// Whether Stage could show the picture with only its bar. A lesson, a puzzle, an incident and an editor need their
-    /// own controls.
-    pub(crate) fn suits_stage_bar(&self) -> bool {
-        self.presentation() == DisplayMode::Stage
-            && !self.environment.is_window_small
-            && self.guide.lesson().is_none()
-            && !self.guide.is_in_puzzle()
-            && self.guide.example().is_none_or(ExamplePosition::is_presenting)
-            && self.lecture.as_ref().is_none_or(|lecture| lecture.mode != LectureMode::Editing)
-    }
-
-    /// Whether a class sees the picture, on Stage or in a second window.
-    pub(crate) fn is_projected(&self) -> bool {
-        self.presentation() == DisplayMode::Stage || self.has_second_window
-    }
-
-    pub(crate) fn has_stage_bar(&self) -> bool {
-        self.suits_stage_bar() && !self.layout.shows_all_controls
+    pub(crate) const fn close_all_controls(&mut self) {
+        self.stage_switches.shows_all_controls = false;
     }
 
     /// Whether the ring shows the worst case in place of the panel "Overlap of R and W".
     pub(crate) fn is_overlap_on_ring(&self) -> bool {
         self.layout.panel == Some(SidePanel::Overlap)
             && self.layout.shows_one_key()
-            && (self.has_stage_bar() || self.is_making_handout())
+            && (self.stage().has_bar() || self.is_making_handout())
             && !self.lab().workload().on
             && self.lab().cluster().levels() == Levels::default()
             && self.selection.shown_key().is_some()
@@ -67,7 +103,7 @@ impl Session {
     }
 
     /// Whether a story, the ten-minute tour or an example leads, and not a detour from it.
-    pub(crate) fn is_guide_presented(&self) -> bool {
+    fn is_guide_presented(&self) -> bool {
         self.guide.left_guide().is_none()
             && match self.leading_mode() {
                 Some(GuideKind::Story | GuideKind::Example) => true,

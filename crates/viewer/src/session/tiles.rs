@@ -8,7 +8,6 @@ use ringside_lab::views::ring::RingFrame;
 use ringside_lab::views::tiles::{self, Tile};
 
 use super::Session;
-use crate::state::layout::DisplayMode;
 
 /// The real time between two updates of the slow tiles while time runs, in milliseconds.
 const SLOW_TILE_INTERVAL_MS: f64 = 500.0;
@@ -32,7 +31,7 @@ impl Session {
         let lab = self.run.timeline.lab();
         let now_ms = self.now_ms();
         let is_playing = self.is_playing();
-        let is_on_stage = self.presentation() == DisplayMode::Stage;
+        let is_on_stage = self.stage().is_on();
         self.slow_tiles.take_if(|slow| {
             let is_due = !is_playing || now_ms - slow.built_at_ms >= SLOW_TILE_INTERVAL_MS;
             slow.key != self.selection.key

@@ -53,10 +53,6 @@ pub struct Layout {
     pub compare_table: Option<CompareTable>,
     /// The ticked columns of the measured table.
     pub survival: Survival,
-    /// Whether Stage mode is on, which shows large text for a projector.
-    pub is_stage_on: bool,
-    /// Whether Stage has the side column, the tabs and the timeline in place of its bar.
-    pub shows_all_controls: bool,
     /// How the tabs look where there is room for tiles.
     pub tabs: TabStyle,
     /// The colour theme.
@@ -202,8 +198,6 @@ impl Layout {
             review_page: ReviewPage::Evidence,
             compare_table: None,
             survival: Survival::default(),
-            is_stage_on: false,
-            shows_all_controls: false,
             tabs: TabStyle::Tiles,
             theme: storage.get(StorageKey::Theme).and_then(Theme::find).unwrap_or(system_theme),
             key_settings: storage.get(StorageKey::KeySettings).map_or_default(KeySettings::read),
@@ -217,28 +211,6 @@ pub(crate) struct BeforeWhy {
     pub(crate) picture: Picture,
     /// Whether the app was selecting the run's latest operations automatically.
     pub(crate) was_following: bool,
-}
-
-/// The kind of display that the app is laid out for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum DisplayMode {
-    /// An ordinary browser window.
-    Window,
-    /// Stage: large text for a projector.
-    Stage,
-    /// An iframe in another web page.
-    Embedded,
-}
-
-impl DisplayMode {
-    /// The name that the stylesheets use.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Window => "window",
-            Self::Stage => "stage",
-            Self::Embedded => "embedded",
-        }
-    }
 }
 
 /// What has chosen the chart of Staleness.

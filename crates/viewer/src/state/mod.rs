@@ -23,6 +23,7 @@ pub mod puzzle_address;
 pub mod request_form;
 pub mod selection;
 pub mod speed;
+pub mod stage;
 pub mod step_row;
 pub mod storage;
 pub mod theme;

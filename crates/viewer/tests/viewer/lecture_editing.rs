@@ -229,9 +229,7 @@ fn a_students_link_has_the_whole_lecture_and_changes_none_of_her_own() {
     assert!(link.len() < 1_500, "{}", link.len());
     let mut student = Browser::default().open(&link);
     assert_eq!(student.lecture().lecture, teacher.lecture().lecture);
-    assert!(
-        !student.model().layout.is_stage_on && student.caption().starts_with("Three replicas.")
-    );
+    assert!(!student.model().stage.is_on() && student.caption().starts_with("Three replicas."));
     student.click_read();
     assert_eq!(student.model().snapshot.offers[0], Offer::BackToLecture { is_own: false });
     student.press(NEXT);

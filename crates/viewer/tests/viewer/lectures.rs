@@ -118,7 +118,7 @@ fn her_words_stand_alone_and_a_screen_reader_hears_what_happened() {
     let mut tab = hinted_handoff();
     assert_eq!(tab.values_at(A), ["yellow"], "Add step waits for the hint");
     tab.present();
-    assert!(tab.model().layout.is_stage_on);
+    assert!(tab.model().stage.is_on());
     tab.press(NEXT);
     assert_says(lines(&tab).0, "A is down");
     tab.press(NEXT);
@@ -133,7 +133,7 @@ fn her_words_stand_alone_and_a_screen_reader_hears_what_happened() {
     tab.press(PREVIOUS);
     assert_eq!(tab.values_at(A), ["yellow"]);
     tab.send(Shortcut::DeselectNodes);
-    assert!(tab.lecture().is_editing && !tab.model().layout.is_stage_on);
+    assert!(tab.lecture().is_editing && !tab.model().stage.is_on());
 }
 
 #[test]

@@ -328,10 +328,10 @@ fn the_first_window_sends_to_the_second_again_after_its_reload() {
     tab.reload();
     assert!(
         tab.effects.contains(&Effect::LoadChunk(Chunk::SecondWindow))
-            && tab.model().snapshot.has_second_window
+            && tab.model().stage.has_second_window
     );
     assert!(
-        !tab.reloaded_after_trap().model().snapshot.has_second_window,
+        !tab.reloaded_after_trap().model().stage.has_second_window,
         "a duplicate of the tab does not send"
     );
 }

@@ -86,7 +86,7 @@ fn the_controls_stay_and_the_example_waits_while_she_uses_them() {
     let model = tab.model();
     assert!(
         !model.shows_editor()
-            && model.layout.is_stage_on
+            && model.stage.is_on()
             && model.layout.panel == Some(SidePanel::Script)
     );
     assert_eq!(model.snapshot.example.as_ref().expect("the example").action_lines, [5, 8]);

@@ -158,8 +158,8 @@ pub(crate) fn reopen(tab: &mut Tab) -> Option<Tab> {
     // These two are stored only when the tab is left.
     let stored = tab.browser.storage.clone();
     for (key, is_on) in [
-        (StorageKey::Stage, model.layout.is_stage_on),
-        (StorageKey::SecondWindow, model.snapshot.has_second_window),
+        (StorageKey::Stage, model.stage.is_on()),
+        (StorageKey::SecondWindow, model.stage.has_second_window),
     ] {
         tab.browser.storage.insert(key.name(), if is_on { "on" } else { "" }.to_owned());
     }

@@ -2,8 +2,9 @@
 
 use ringside_lab::Instant;
 use ringside_lab::story::opening::OpeningStage;
-use ringside_viewer::state::layout::{Dialog, DisplayMode};
+use ringside_viewer::state::layout::Dialog;
 use ringside_viewer::state::request_form::Verb;
+use ringside_viewer::state::stage::DisplayMode;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{SelectionMessage, Shortcut};
 
@@ -74,7 +75,7 @@ fn keys_open_and_close_panels_dialogs_and_stage() {
     tab.send(Shortcut::ToggleStage);
     tab.send(Shortcut::Help);
     assert_eq!(
-        (tab.model().presentation, tab.model().layout.dialog),
+        (tab.model().stage.mode, tab.model().layout.dialog),
         (DisplayMode::Stage, Some(Dialog::Help))
     );
 }

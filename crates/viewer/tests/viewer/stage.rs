@@ -3,10 +3,9 @@
 use ringside_lab::Command;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::offer::Offer;
+use ringside_viewer::state::stage::Controls;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{
-    BrowserMessage, LayoutMessage, Mechanism, Message, Shortcut, StageLook, TimeMessage,
-};
+use ringside_viewer::{BrowserMessage, LayoutMessage, Mechanism, Message, Shortcut, TimeMessage};
 
 use crate::harness::{A, Browser, Tab, assert_says};
 use crate::same_screen::presenting;
@@ -23,24 +22,24 @@ fn on_stage(fragment: &str) -> Tab {
 #[test]
 fn the_controls_may_rest_only_while_something_is_presented() {
     for (fragment, look) in [
-        ("", StageLook::Bar),
-        ("?lecture=plan.45", StageLook::Presenting),
-        ("?scenario=partition", StageLook::Presenting),
-        ("?tour=2", StageLook::Presenting),
-        ("?example=0", StageLook::Ordinary),
-        ("?lesson=quorums", StageLook::Ordinary),
-        ("?puzzle=old-news", StageLook::Ordinary),
+        ("", Controls::Bar),
+        ("?lecture=plan.45", Controls::RestingBar),
+        ("?scenario=partition", Controls::RestingBar),
+        ("?tour=2", Controls::RestingBar),
+        ("?example=0", Controls::Ordinary),
+        ("?lesson=quorums", Controls::Ordinary),
+        ("?puzzle=old-news", Controls::Ordinary),
     ] {
         let mut tab = on_stage(fragment);
-        assert_eq!(tab.model().stage, look, "{fragment}");
-        if look == StageLook::Presenting {
+        assert_eq!(tab.model().stage.controls, look, "{fragment}");
+        if look == Controls::RestingBar {
             tab.send(Command::Crash(A));
-            assert_eq!(tab.model().stage, StageLook::Bar, "a detour from {fragment}");
+            assert_eq!(tab.model().stage.controls, Controls::Bar, "a detour from {fragment}");
             tab.send(NEXT);
-            assert_eq!(tab.model().stage, look, "back in {fragment}");
+            assert_eq!(tab.model().stage.controls, look, "back in {fragment}");
         }
         tab.send(BrowserMessage::SmallWindow(true));
-        assert_eq!(tab.model().stage, StageLook::Ordinary, "{fragment}");
+        assert_eq!(tab.model().stage.controls, Controls::Ordinary, "{fragment}");
     }
 }
 
@@ -50,16 +49,19 @@ fn all_controls_stay_until_they_are_closed_or_the_lecture_goes_on() {
     for closing in [NEXT, Shortcut::DeselectNodes] {
         tab.send(LayoutMessage::ShowAllControls(true));
         tab.wait_ms(5_000);
-        assert_eq!(tab.model().stage, StageLook::AllControls);
+        assert_eq!(tab.model().stage.controls, Controls::All);
         tab.send(closing);
-        assert!(tab.model().has_stage_bar() && tab.model().is_presenting_lecture());
+        assert!(tab.model().stage.has_bar() && tab.model().is_presenting_lecture());
     }
 }
 
 #[test]
 fn the_script_of_an_example_is_shown_only_among_all_controls() {
     let mut tab = presenting("x = old\nAnn writes x = new\nBen reads x ?");
-    assert_eq!((tab.model().stage, tab.model().shown_panel()), (StageLook::Presenting, None));
+    assert_eq!(
+        (tab.model().stage.controls, tab.model().shown_panel()),
+        (Controls::RestingBar, None)
+    );
     tab.open_panel(SidePanel::Overlap);
     assert_eq!(tab.model().shown_panel(), Some(SidePanel::Overlap));
     tab.send(LayoutMessage::ShowPanel(None));

@@ -45,7 +45,7 @@ pub(crate) fn incident_screen(runtime: &Runtime, model: &ViewModel) -> Html {
                 <button type="button" onclick={runtime.send_callback(RunMessage::OpenPuzzle(puzzle_address::ALL.to_owned()))}>{ text!("Learn") }</button>
                 <button type="button" onclick={runtime.send_callback(RunMessage::CopyLink)}>{ text!("Copy link") }</button>
                 <button type="button" class="bar-stage incident-window" onclick={runtime.send_callback(WindowMessage::Open)}>{ text!("Second window") }</button>
-                <button type="button" class="bar-stage" aria-pressed={model.layout.is_stage_on.to_string()}
+                <button type="button" class="bar-stage" aria-pressed={model.stage.is_on().to_string()}
                     onclick={runtime.send_callback(LayoutMessage::ToggleStage)}>{ text!("Stage") }</button>
             </header>
             <main>{ body(runtime, model).unwrap_or_else(waiting) }</main>

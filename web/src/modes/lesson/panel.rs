@@ -59,7 +59,7 @@ pub(crate) fn lesson_panel(runtime: &Runtime, model: &ViewModel, frame: &LessonF
         <section class={classes!("lesson", plays_by_itself.then_some("plays-by-itself"))} aria-labelledby="lesson-heading">
             <FocusFollower {place} begins_at_top={frame.grade.is_none() && frame.position.section != Section::Rules} />
             { heading(&frame.title, &whereabouts(lesson, &frame.position.section), on_close) }
-            if model.snapshot.has_second_window {
+            if model.stage.has_second_window {
                 <details class="lesson-notes" open=true>
                     <summary>{ text!("Notes") }</summary>
                     <ul>{ for lesson.text.list("note").map(|note| html! { <li>{ for translated(note).split_inclusive(' ').map(word_of_note) }</li> }) }</ul>

@@ -145,7 +145,7 @@ fn lesson_cells(runtime: &Runtime, lesson: &Arc<Lesson>) -> Html {
     let name = lesson.name.clone();
     let present = runtime.callback(move |runtime| {
         runtime.send(LessonMessage::Open(name.clone()));
-        if !runtime.model().layout.is_stage_on {
+        if !runtime.model().stage.is_on() {
             runtime.send(LayoutMessage::ToggleStage);
         }
     });

@@ -162,7 +162,7 @@ fn picture_texts(model: &ViewModel) -> PictureTexts {
         ShownCaption::Picture(caption) => caption.clone(),
         other => Caption::new(other.to_string(), ""),
     };
-    let rule = model.overlap_rule().filter(|_| model.has_quorum_panel);
+    let rule = model.overlap_rule().filter(|_| model.stage.has_quorum_panel);
     let rule = rule.map_or_default(|rule| format!(". {}", rule.describe()));
     PictureTexts { headline, detail, settings: snapshot.describe_quorum() + &rule }
 }

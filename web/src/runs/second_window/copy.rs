@@ -1,6 +1,7 @@
 //! In the first window: makes the copy of the screen.
 
 use js_sys::Reflect;
+use ringside_viewer::state::stage::Stage;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement, ImageData};
 
@@ -11,14 +12,12 @@ use crate::browser::windows::{Screen, Signal};
 /// field for her words.
 const PRIVATE: &str =
     ".bar > :not(h1), dialog, [popover], .lesson-card, .script, #caption-choices, .words-field";
-/// The screens that keep their layout, as they do on Stage.
-const OWN_LAYOUTS: &str = ".has-lesson, :has(.lesson-card), .incident, .puzzles";
 /// What Stage at rest leaves out of the other screens.
 const CONTROLS: &str = ".side:not(.example) > :not(.side-panel), .view-bar, .line, .stage-controls";
 /// The attributes of the document that the second window takes over.
 pub(super) const DOCUMENT_ATTRIBUTES: [&str; 2] = ["lang", "data-theme"];
 
-pub(super) fn of_screen() -> Signal {
+pub(super) fn of_screen(stage: Stage) -> Signal {
     let document = gloo::utils::document_element();
     let mut screen = Screen {
         attributes: DOCUMENT_ATTRIBUTES
@@ -28,7 +27,7 @@ pub(super) fn of_screen() -> Signal {
         ..Screen::default()
     };
     for original in find_all(&document, ".screen, .puzzles") {
-        screen.html += &html_of(&original).unwrap_or_default();
+        screen.html += &html_of(&original, stage).unwrap_or_default();
         let canvases = find_all(&original, "canvas")
             .filter(|canvas| matches!(canvas.closest(PRIVATE), Ok(None)));
         screen.pictures.extend(canvases.filter_map(|canvas| pixels_of(canvas.unchecked_ref())));
@@ -36,7 +35,7 @@ pub(super) fn of_screen() -> Signal {
     Signal::Screen(screen)
 }
 
-fn html_of(original: &Element) -> Result<String, JsValue> {
+fn html_of(original: &Element, stage: Stage) -> Result<String, JsValue> {
     let copy: Element = original.clone_node_with_deep(true)?.unchecked_into();
     let pairs = |selector| find_all(original, selector).zip(find_all(&copy, selector));
     // HTML has only the first value of a field.
@@ -64,7 +63,7 @@ fn html_of(original: &Element) -> Result<String, JsValue> {
             room.append_child(&copied)?;
         }
     }
-    if !original.matches(OWN_LAYOUTS)? {
+    if !stage.projects_controls {
         copy.set_class_name("screen has-stage-bar");
         find_all(&copy, CONTROLS).for_each(|control| control.remove());
     }

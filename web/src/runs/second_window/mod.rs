@@ -45,7 +45,7 @@ fn Sender() -> Html {
             move |channel, signal| match signal {
                 Signal::ReceiverOpened => {
                     runtime.send(WindowMessage::Connected(true));
-                    channel.post(&copy::of_screen());
+                    channel.post(&copy::of_screen(runtime.model().stage));
                 }
                 Signal::ReceiverClosed => runtime.send(WindowMessage::Connected(false)),
                 // A hidden window gets no animation frames of its own.
@@ -61,10 +61,10 @@ fn Sender() -> Html {
         let runtime = runtime.clone();
         let farewell = post_when_closing(&channel, Signal::SenderClosed);
         // The second window may have asked before this part of the app had loaded.
-        channel.post(&copy::of_screen());
+        channel.post(&copy::of_screen(runtime.model().stage));
         let watcher = ChangeWatcher::watch(move || {
-            if runtime.model().snapshot.has_second_window {
-                channel.post(&copy::of_screen());
+            if runtime.model().stage.has_second_window {
+                channel.post(&copy::of_screen(runtime.model().stage));
             }
         });
         move || drop((watcher, farewell))

@@ -4,8 +4,9 @@ mod menus;
 mod resting;
 
 use ringside_language::text;
+use ringside_viewer::ViewModel;
 use ringside_viewer::state::request_form::Verb;
-use ringside_viewer::{StageLook, ViewModel};
+use ringside_viewer::state::stage::Controls;
 use yew::prelude::*;
 
 use super::controls::{
@@ -21,7 +22,7 @@ const STYLES: &str = include_str!("../../../../static/styles/stage.css");
 /// Renders the bar. In any other layout, only the second window shows it, and needs only its line of state.
 pub(crate) fn stage_bar(runtime: &Runtime, model: &ViewModel) -> Html {
     styles::add(STYLES);
-    if !model.has_stage_bar() && !model.snapshot.has_second_window {
+    if !model.stage.has_bar() && !model.stage.has_second_window {
         return Html::default();
     }
     let state = model.state_line();
@@ -33,8 +34,8 @@ pub(crate) fn stage_bar(runtime: &Runtime, model: &ViewModel) -> Html {
                 <span>{ state.settings.join(" · ") }</span>
                 <bdi>{ state.place }</bdi>
             </p>
-            if model.has_stage_bar() && !model.guide.shows_figure() { { controls(runtime, model) } }
-            if model.stage == StageLook::Presenting { <Resting /> }
+            if model.stage.has_bar() && !model.guide.shows_figure() { { controls(runtime, model) } }
+            if model.stage.controls == Controls::RestingBar { <Resting /> }
         </footer>
     }
 }

@@ -4,8 +4,9 @@ use ringside_lab::frame::Frame;
 use ringside_language::{number, text};
 use ringside_viewer::modes::lesson::LessonMessage;
 use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::state::stage::Controls;
 use ringside_viewer::state::timeline_position::{RunName, TimelinePosition};
-use ringside_viewer::{LayoutMessage, StageLook, TimeMessage, ViewModel, format};
+use ringside_viewer::{LayoutMessage, TimeMessage, ViewModel, format};
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -65,7 +66,7 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
             if model.embedding.is_none() {
                 { speed_menu(runtime, model) }
             }
-            if model.stage == StageLook::AllControls {
+            if model.stage.controls == Controls::All {
                 <button type="button" class="line-fewer" onclick={runtime.callback(close_all_controls)}>{ text!("Fewer controls") }</button>
             }
             if model.guide.is_in_challenge() && snapshot.lesson.as_ref().is_some_and(|lesson| lesson.grade.is_none()) {

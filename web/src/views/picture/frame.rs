@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 use crate::keys::{self, KeyScope, ScopedAction};
 use crate::runtime::Runtime;
-use crate::shell::{VIEW_TOOLS, back_to_ring};
+use crate::shell::{back_to_ring, place_beside_offers};
 
 /// A button above or under a picture.
 pub(crate) struct Tool {
@@ -55,26 +55,10 @@ pub(crate) fn buttons(runtime: &Runtime, tools: Vec<Tool>) -> Html {
     tools.into_iter().map(button).collect()
 }
 
-#[derive(PartialEq, Properties)]
-pub(crate) struct ViewToolsProps {
-    /// Whether they share the row of the offers, and take no row of their own.
-    pub(crate) is_beside_offers: bool,
-    pub(crate) children: Html,
-}
-
-/// The controls of a view.
-#[component]
-pub(crate) fn ViewTools(ViewToolsProps { is_beside_offers, children }: &ViewToolsProps) -> Html {
-    // The caption may enter the document together with the view.
-    let place = use_state_eq(|| None);
-    let setter = place.setter();
-    use_effect(move || setter.set(gloo::utils::document().get_element_by_id(VIEW_TOOLS)));
-    let tools = html! { <div class="view-tools">{ children.clone() }</div> };
-    if *is_beside_offers {
-        (*place).clone().map_or_default(|place| create_portal(tools, place))
-    } else {
-        tools
-    }
+/// Renders the controls of a view. Above the bar of Stage they share the row of the offers, and take no row of their own.
+pub(crate) fn view_tools(model: &ViewModel, tools: Html) -> Html {
+    let tools = html! { <div class="view-tools">{ tools }</div> };
+    if model.stage.has_bar() { create_portal(tools, place_beside_offers()) } else { tools }
 }
 
 /// Renders a view with its buttons. "Details" opens and closes a panel, if the view has one.
@@ -100,13 +84,13 @@ pub(crate) fn view_frame(
     html! {
         <section class="view-frame" aria-labelledby="view-heading" onkeydown={on_key}>
             <h2 id="view-heading" class="visually-hidden">{ model.layout.view().title() }</h2>
-            <ViewTools is_beside_offers={model.has_stage_bar()}>
+            { view_tools(model, html! { <>
                 { tools }
                 // An embedded run has no panels, and a lesson needs their place.
                 if model.embedding.is_none() && !model.is_lesson_shown() {
                     { details.map(|details| details_button(runtime, model, details)) }
                 }
-            </ViewTools>
+            </> }) }
             { picture }
         </section>
     }

@@ -7,5 +7,5 @@ mod picks;
 mod scene;
 
 pub(crate) use drawn::{DrawnScene, SceneSource, use_scene};
-pub(crate) use frame::{Tool, ViewTools, buttons, details_button, setting_tool, view_frame};
+pub(crate) use frame::{Tool, buttons, details_button, setting_tool, view_frame, view_tools};
 pub(crate) use scene::ScenePicture;

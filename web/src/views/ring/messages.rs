@@ -43,7 +43,7 @@ pub(crate) fn FlyingMessages(props: &FlyingMessagesProps) -> Html {
     let runtime = use_runtime();
     let frame = use_state(Rc::<MovingFrame>::default);
     // A still picture stays sharp in print as SVG, and the second window would have to copy every pixel of a canvas.
-    let has_canvas = props.playing && !runtime.model().snapshot.has_second_window;
+    let has_canvas = props.playing && !runtime.model().stage.has_second_window;
     let element = use_node_ref();
     let canvas = use_mut_ref(|| None);
     use_effect_with((*source, drawn.clone(), has_canvas), {

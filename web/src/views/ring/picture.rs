@@ -24,7 +24,7 @@ use super::node_name::describe_node;
 use crate::browser::styles;
 use crate::runtime::{Runtime, use_runtime};
 use crate::views::picture::{
-    DrawnScene, SceneSource, Tool, ViewTools, buttons, details_button, use_scene,
+    DrawnScene, SceneSource, Tool, buttons, details_button, use_scene, view_tools,
 };
 use crate::widgets::{Choice, Segments, Select, group_button};
 
@@ -163,8 +163,8 @@ pub(super) fn ring_view(
     html! {
         <section class={classes!("ring", has_band.then_some("has-band"), shows_all_keys.then_some("has-all-keys"))} aria-label={text!("The ring")}>
             if model.embedding.is_none() && !model.is_lesson_shown() {
-                <ViewTools is_beside_offers={model.has_stage_bar()}>
-                    if !model.has_stage_bar() { { picture_choice(runtime, model) } }
+                { view_tools(model, html! { <>
+                    if !model.stage.has_bar() { { picture_choice(runtime, model) } }
                     { more_tools }
                     if !shows_ranges && !model.guide.is_narrating() {
                         <small class="ring-hint">
@@ -172,7 +172,7 @@ pub(super) fn ring_view(
                             <span>{ text!("Drag a line to partition the ring.") }</span>
                         </small>
                     }
-                </ViewTools>
+                </> }) }
             }
             <RingScene {source} {overlay} snapshot={model.snapshot.clone()} />
         </section>

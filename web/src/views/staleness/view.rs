@@ -38,7 +38,7 @@ pub(crate) fn staleness_view(runtime: &Runtime, model: &ViewModel) -> Html {
     };
     // The bar of Stage has the charts in its menu.
     let tools = html! {
-        if !model.has_stage_bar() { { chart_choice(runtime, ViewKind::Staleness.pictures(), model.layout.chart()) } }
+        if !model.stage.has_bar() { { chart_choice(runtime, ViewKind::Staleness.pictures(), model.layout.chart()) } }
     };
     let has_details = model.layout.has_chart_details();
     view_frame(runtime, model, tools, has_details.then_some(SidePanel::Measurements), chart)

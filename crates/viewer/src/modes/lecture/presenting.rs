@@ -31,7 +31,7 @@ impl OpenLecture {
     }
 
     pub(super) fn next(&mut self, session: &mut Session) {
-        session.layout.shows_all_controls = false;
+        session.close_all_controls();
         let stop = stop_of(session);
         if self.is_away(session) {
             return self.step_in_detour(session, true);
@@ -64,7 +64,7 @@ impl OpenLecture {
     }
 
     pub(super) fn previous(&mut self, session: &mut Session) {
-        session.layout.shows_all_controls = false;
+        session.close_all_controls();
         if self.is_away(session) {
             return self.step_in_detour(session, false);
         }

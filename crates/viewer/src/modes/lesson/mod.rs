@@ -542,7 +542,7 @@ impl Feature for Lessons {
             goals: self.goals.standings.clone(),
             illustration: None,
             earlier_captions: Vec::new(),
-            is_before_class: session.is_projected(),
+            is_before_class: session.stage().is_projected,
             solution: self.quiz.as_ref().and_then(|quiz| quiz.solution.clone()),
             missed_count: 0,
             way_on: None,

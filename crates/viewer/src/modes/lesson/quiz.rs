@@ -157,7 +157,7 @@ impl Quiz {
             }
             follow_script(session);
         }
-        if !session.is_projected() {
+        if !session.stage().is_projected {
             self.progress.apply(Event::ShowChoices);
         }
     }

@@ -26,7 +26,7 @@ impl Lessons {
         {
             self.apply_to_quiz(Event::Pick(choice));
             session.dismiss_action_notice();
-            if !session.is_projected() {
+            if !session.stage().is_projected {
                 self.click_main_button(session);
             }
         }
@@ -175,7 +175,7 @@ impl Lessons {
             session.selection.outlined = Rc::new(nodes);
         }
         let shown_question =
-            quiz.shown_question(lesson, questions).filter(|_| session.is_projected());
+            quiz.shown_question(lesson, questions).filter(|_| session.stage().is_projected);
         session.guide.set_question(quiz.is_asking(), shown_question);
         session.guide.set_question_place(quiz.progress.place());
         let is_led = session.guide.story().is_some_and(|story| story.phase() != Phase::Suspended);

@@ -78,7 +78,7 @@ pub(crate) struct RingPicture<'view> {
 /// Lays out the picture "One key".
 pub(crate) fn draw(model: &ViewModel, size: Size) -> Scene {
     let mut scene = Scene::new(size);
-    let rooms = Rooms::new(size, !model.has_quorum_panel);
+    let rooms = Rooms::new(size, !model.stage.has_quorum_panel);
     let mut picture = RingPicture::of_model(&mut scene, model, &rooms);
     let Snapshot { introduced, motions, ring, .. } = &*model.snapshot;
     let selection = &model.selection;
@@ -203,7 +203,7 @@ impl<'view> RingPicture<'view> {
         let layout = RingLayout::new(&LayoutInput {
             named_nodes: &named_nodes,
             shows_tokens: true,
-            has_large_names: model.is_projected(),
+            has_large_names: model.stage.is_projected,
             dragged_line: snapshot.dragged_partition_line,
             caption: Some(&model.caption),
             ..*input
@@ -250,7 +250,7 @@ impl<'view> RingPicture<'view> {
         let answer =
             self.ring.answer.as_ref().filter(|_| !model.selection.hides(RingDetail::Votes));
         let ballot = Ballot::of(answer, &model.snapshot.motions);
-        let rule = model.overlap_rule().filter(|_| !model.has_quorum_panel);
+        let rule = model.overlap_rule().filter(|_| !model.stage.has_quorum_panel);
         let mut rows = rooms.rows;
         let mut take_last_row = |height: f64| {
             let rows = rows.as_mut()?;
@@ -262,7 +262,7 @@ impl<'view> RingPicture<'view> {
                 height,
             ))
         };
-        let rule_row = take_last_row(if model.has_quorum_panel { 0.0 } else { RULE_HEIGHT });
+        let rule_row = take_last_row(if model.stage.has_quorum_panel { 0.0 } else { RULE_HEIGHT });
         let votes_row = take_last_row(VOTES_HEIGHT);
         // The votes and the rule get their places first, so that they stay there while the labels change.
         let spared = self.usual_label_places();

@@ -151,7 +151,7 @@ pub(crate) fn draw(keys: &AllKeysFrame, model: &ViewModel, size: Size) -> Scene 
     let mut scene = Scene::new(size);
     let snapshot = &model.snapshot;
     let ranges = &keys.reach.ranges;
-    let areas = Areas::new(size, model.has_stage_bar(), ranges.len());
+    let areas = Areas::new(size, model.stage.has_bar(), ranges.len());
     let selection = &model.selection;
     let mut outlined = [&selection.nodes[..], &selection.outlined[..]].concat();
     outlined.extend(selection.inspected);
@@ -165,7 +165,7 @@ pub(crate) fn draw(keys: &AllKeysFrame, model: &ViewModel, size: Size) -> Scene 
         named_nodes: &nodes::named(&snapshot.frame, &outlined, &stalest),
         shows_tokens: true,
         has_wide_band: true,
-        has_large_names: model.is_projected(),
+        has_large_names: model.stage.is_projected,
         dragged_line: snapshot.dragged_partition_line,
         ..LayoutInput::new(&model.scenario, &snapshot.ring, areas.ring, &[])
     });
