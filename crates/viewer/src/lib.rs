@@ -55,7 +55,7 @@ pub use effect::{Effect, HistoryEffect, Timer};
 pub use environment::{Clock, Deadline, Environment};
 pub use message::{
     BrowserMessage, FeatureMessage, FormMessage, LayoutMessage, Message, SelectionMessage,
-    Shortcut, TimeMessage, ViewMessage, WindowMessage,
+    Shortcut, Steps, TimeMessage, ViewMessage, WindowMessage,
 };
 pub use model::{
     Feature, FoldedControls, LoadedFeature, Snapshot, StateLine, ViewFrame, ViewModel,

@@ -44,7 +44,7 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
         return embedded(runtime, model, embedding);
     }
     let story = model.guide.standalone_story();
-    let story_bar = story.map_or_default(|story| story_bar(runtime, story));
+    let story_bar = story.map_or_default(|story| story_bar(runtime, model, story));
     let view = model.layout.view();
     let has_store = !model.guide.shows_figure();
     let has_stage_bar = model.stage.has_bar();

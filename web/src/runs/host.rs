@@ -29,7 +29,7 @@ pub(crate) fn host_listeners(_: &Runtime, model: &ViewModel) -> Html {
 }
 
 fn has_steps(model: &ViewModel) -> bool {
-    model.has_step(true) || model.has_step(false)
+    model.steps.has(true) || model.steps.has(false)
 }
 
 #[derive(PartialEq, Properties)]
@@ -120,7 +120,7 @@ fn listen_to_keys(runtime: &Runtime) -> EventListener {
             "ArrowLeft" if !uses_arrows => false,
             _ => return,
         };
-        if runtime.model().has_step(forward) {
+        if runtime.model().steps.has(forward) {
             event.prevent_default();
             runtime.send(Shortcut::RemoteKey { forward });
         } else if let Some(host) = host() {

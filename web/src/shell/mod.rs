@@ -24,6 +24,6 @@ pub(crate) use notice_bar::{copy_dialog, notices, retry_buttons};
 pub(crate) use sentence::{CHOICES, caption_content, place_beside_offers, sentence, sentence_with};
 pub(crate) use side_panel::PanelFrame;
 pub(crate) use skip_links::{skip_links, skip_to_next_step};
-pub(crate) use step_row::StepButtons;
+pub(crate) use step_row::{StepButtons, on_step};
 pub(crate) use traffic_announcer::TrafficAnnouncer;
 pub(crate) use view_tabs::{VIEW_BODY, ViewTabs, back_to_ring, focus_view};

@@ -49,7 +49,7 @@ pub(crate) fn sentence_with(
                 { below }
                 <div id={CHOICES} />
                 if let Some(row) = model.snapshot.step_row.clone().filter(|_| is_lecture || model.embedding.is_none()) {
-                    <StepButtons {row} on_title={runtime.send_callback(on_title)} is_plain={model.guide.has_lesson_card()} />
+                    <StepButtons has_previous={model.steps.has(false)} {row} on_title={runtime.send_callback(on_title)} is_plain={model.guide.has_lesson_card()} />
                 } else if is_lecture || (matches!(model.embedding, None | Some(Embedding::Interactive))
                     && (model.guide.has_row_of_offers() || model.guide.left_guide().is_some())) {
                     { offers(runtime, model) }

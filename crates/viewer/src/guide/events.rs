@@ -54,6 +54,14 @@ impl Guide {
                 | State::Waiting(Place { step: Step::Opening(_), .. })
                 | State::Tour { step: TourStep { part: None, .. }, .. },
                 Event::OwnRun,
+            )
+            | (
+                State::AfterTour(_),
+                Event::UserAction
+                | Event::OwnRun
+                | Event::Seek
+                | Event::Measurement
+                | Event::BranchSwitch,
             ) => self.state = State::Free,
             (
                 State::Tour { is_away, .. },

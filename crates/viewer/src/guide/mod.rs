@@ -39,7 +39,7 @@ pub(crate) use events::Event;
 pub(crate) use example::ExamplePosition;
 pub(crate) use pace::{Cue, Pacer};
 pub(crate) use shown_question::ShownQuestion;
-pub(crate) use steps::{RemoteAction, Situation};
+pub(crate) use steps::Situation;
 pub use story::{Phase, PreparedStory, StoryState, story_of};
 pub(crate) use tour::tour_titles;
 
@@ -66,6 +66,8 @@ enum State {
         /// Whether the user has acted on her own since that step.
         is_away: bool,
     },
+    /// The tour has just ended at this step. Nothing leads the user, but Previous returns there.
+    AfterTour(TourStep),
     Story(StoryState),
     Lesson(OpenLesson),
     /// The editor of a typed example is open.
@@ -90,7 +92,7 @@ impl Guide {
     /// lesson does during its challenge.
     pub(crate) fn leading_mode(&self, timeline: &Timeline) -> Option<GuideKind> {
         match &self.state {
-            State::Free | State::Puzzle(_) | State::Waiting(_) => None,
+            State::Free | State::AfterTour(_) | State::Puzzle(_) | State::Waiting(_) => None,
             State::Opening(_) => {
                 let stage = self.opening_stage(timeline)?;
                 (stage != OpeningStage::LaterRounds).then_some(GuideKind::Opening)
@@ -113,6 +115,7 @@ impl Guide {
     pub fn compare_table(&self, chosen: Option<CompareTable>) -> CompareTable {
         match self.state {
             State::Free
+            | State::AfterTour(_)
             | State::Opening(_)
             | State::Waiting(_)
             | State::Tour { step: TourStep { part: None, .. }, .. } => {

@@ -12,7 +12,7 @@ impl Guide {
     /// Returns where the user is, or `None` if no guide is open.
     pub fn place(&self) -> Option<Place> {
         let step = match &self.state {
-            State::Free | State::Puzzle(_) => return None,
+            State::Free | State::AfterTour(_) | State::Puzzle(_) => return None,
             State::Waiting(place) => return Some(place.clone()),
             State::Opening(opening) => Step::Opening(opening.stage()),
             State::Tour { step, .. } => Step::Tour(*step),

@@ -5,26 +5,14 @@ use ringside_lab::timeline::Timeline;
 use ringside_language::text;
 
 use super::{Guide, State, first_minutes};
-use crate::message::{ExampleMessage, LessonMessage, Message, RunMessage, StoryMessage};
+use crate::message::{
+    ExampleMessage, LessonMessage, Message, RunMessage, StepAction, StoryMessage, TimeMessage,
+};
 use crate::state::lesson::Section;
 use crate::state::offer::GuideKind;
 use crate::state::offer::Offer;
 use crate::state::place::TourStep;
 use crate::state::view::ViewKind;
-
-/// What a key of a presenter's remote does.
-pub(crate) enum RemoteAction {
-    /// Sends a message.
-    Send(Message),
-    /// Plays the guide's cues at once, up to the first answer of the script.
-    SkipToFirstAnswer,
-    /// Takes the first offer, or steps forward by one event if nothing is offered.
-    TakeOfferOrStep,
-    /// Steps back by one event.
-    StepBack,
-    /// Does nothing.
-    Nothing,
-}
 
 /// What the screen shows, as far as the offers of a mode depend on it.
 #[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
@@ -45,46 +33,49 @@ pub(crate) struct Situation<'shown> {
 }
 
 impl Guide {
-    /// Returns what the forward key does.
-    pub(crate) fn next(&self, timeline: &Timeline) -> RemoteAction {
-        if let Some(guide) = self.left_guide() {
-            return RemoteAction::Send(Offer::BackTo(guide).into());
-        }
-        match self.leading_mode(timeline) {
-            Some(GuideKind::Lesson) => RemoteAction::Send(LessonMessage::Next.into()),
-            Some(GuideKind::Story) => RemoteAction::Send(StoryMessage::Next.into()),
-            Some(GuideKind::Example) => RemoteAction::Send(ExampleMessage::Next.into()),
-            Some(GuideKind::Opening) if self.is_before_first_answer(timeline) => {
-                RemoteAction::SkipToFirstAnswer
+    /// Returns what Next or Previous does. `offer` is what the screen offers first, as far as a remote may take it.
+    pub(crate) fn step_action(
+        &self,
+        forward: bool,
+        timeline: &Timeline,
+        offer: Option<Offer>,
+    ) -> StepAction {
+        // The last step of the tour is first played to its end.
+        let is_step_playing =
+            forward && self.tour_part().is_some() && offer == Some(Offer::SkipAhead);
+        let message: Message = match (self.leading_mode(timeline), forward) {
+            (_, true) if let Some(guide) = self.left_guide() => Offer::BackTo(guide).into(),
+            (Some(GuideKind::Lesson), true) => LessonMessage::Next.into(),
+            (Some(GuideKind::Lesson), false) if !self.has_earlier_step_in_section() => {
+                LessonMessage::Previous.into()
             }
-            Some(GuideKind::Opening | GuideKind::Tour) | None => RemoteAction::TakeOfferOrStep,
-        }
+            (Some(GuideKind::Story), true) => StoryMessage::Next.into(),
+            (Some(GuideKind::Lesson | GuideKind::Story), false) => StoryMessage::Previous.into(),
+            (Some(GuideKind::Example), true) => ExampleMessage::Next.into(),
+            (Some(GuideKind::Example), false) => ExampleMessage::Previous.into(),
+            (Some(GuideKind::Opening), true) if self.is_before_first_answer(timeline) => {
+                Offer::SkipAhead.into()
+            }
+            (Some(GuideKind::Opening | GuideKind::Tour) | None, true) => {
+                offer.map_or(TimeMessage::StepForward.into(), Message::from)
+            }
+            (Some(GuideKind::Tour), false)
+                if let Some(message) = self.tour_step(timeline).and_then(TourStep::way_back) =>
+            {
+                message
+            }
+            (Some(GuideKind::Opening | GuideKind::Tour), false) => return StepAction::Nothing,
+            (None, false) if matches!(self.state, State::AfterTour(_)) => Message::UndoStep,
+            (None, false) => TimeMessage::StepBack.into(),
+        };
+        StepAction::new(message, is_step_playing || self.has_step(forward))
     }
 
-    /// Returns what the back key does.
-    pub(crate) fn previous(&self, timeline: &Timeline) -> RemoteAction {
-        match self.leading_mode(timeline) {
-            Some(GuideKind::Lesson) if !self.has_earlier_step_in_section() => {
-                RemoteAction::Send(LessonMessage::Previous.into())
-            }
-            Some(GuideKind::Lesson | GuideKind::Story) => {
-                RemoteAction::Send(StoryMessage::Previous.into())
-            }
-            Some(GuideKind::Example) => RemoteAction::Send(ExampleMessage::Previous.into()),
-            Some(GuideKind::Tour) => {
-                let message = self.tour_step(timeline).and_then(TourStep::way_back);
-                message.map_or(RemoteAction::Nothing, RemoteAction::Send)
-            }
-            Some(GuideKind::Opening) => RemoteAction::Nothing,
-            None => RemoteAction::StepBack,
-        }
-    }
-
-    /// Whether the guide has a next or a previous step. A puzzle or an incident is one step, and a lesson's last step comes
-    /// before its challenge.
+    /// Whether the guide has a next or a previous step. A puzzle or an incident is one step, each part of the tour
+    /// stands alone, and a lesson's last step comes before its challenge.
     pub fn has_step(&self, forward: bool) -> bool {
         match &self.state {
-            State::Free | State::Opening(_) | State::Puzzle(_) => false,
+            State::Free | State::AfterTour(_) | State::Opening(_) | State::Puzzle(_) => false,
             State::Waiting(place) => forward && !place.is_away,
             State::Tour { step, .. } if forward => {
                 !matches!(step.next(), None | Some(Offer::TourPart(_) | Offer::EndTour))
@@ -105,6 +96,13 @@ impl Guide {
         }
     }
 
+    /// Whether a story or a ready demo leads the user. Unlike a lesson, it asks no questions.
+    pub(crate) fn tells_story(&self) -> bool {
+        let is_demo =
+            self.lesson().is_some_and(|lesson| matches!(lesson.section, Section::Demo(_)));
+        (is_demo || self.standalone_story().is_some()) && self.left_guide().is_none()
+    }
+
     /// Notes what only an example's or a demo's feature knows: whether it has a previous and a next step.
     pub(crate) const fn report_steps(&mut self, has_steps: [bool; 2]) {
         match &mut self.state {
@@ -114,9 +112,11 @@ impl Guide {
         }
     }
 
-    /// Returns a message that leads nearer to the last step, or `None` if that is shown. A guide's address opens its first step.
-    pub(crate) fn way_to_last_step(&self) -> Option<Message> {
+    /// Returns a message that leads nearer to the last step, or `None` if that is shown. The tour goes no further than
+    /// `max_tour_steps`.
+    pub(crate) fn way_to_last_step(&self, max_tour_steps: usize) -> Option<Message> {
         let message = match &self.state {
+            State::Tour { step, .. } if step.steps_done >= max_tour_steps => return None,
             State::Tour { step, .. } => step.next()?.into(),
             State::Story(_) => StoryMessage::Last.into(),
             State::Lesson(_) => LessonMessage::Last.into(),

@@ -69,12 +69,14 @@ impl TourStep {
         Some(Self { steps_done: self.steps_done.checked_sub(1)?, ..self })
     }
 
-    /// Returns the message that undoes the last step. If no step of this part is done, it opens the previous part.
+    /// Returns the message that undoes the last step. If no step of this part is done, it leads to the last step of the
+    /// previous part.
     pub(super) fn way_back(self) -> Option<Message> {
         if self.steps_done > 0 {
             return Some(Message::UndoStep);
         }
-        Some(RunMessage::OpenTour(self.part?.checked_sub(1)?).into())
+        let part = self.part?.checked_sub(1)?;
+        Some(RunMessage::OpenTourStep { part, steps_done: PARTS[part].1.len() }.into())
     }
 
     /// Returns the next step, or `None` after the first five minutes.
@@ -169,8 +171,15 @@ impl Guide {
     }
 
     pub(crate) fn end_tour(&mut self) {
-        if self.tour_part().is_some() {
-            self.state = State::Free;
+        if let State::Tour { step: step @ TourStep { part: Some(_), .. }, is_away } = self.state {
+            self.state = if is_away { State::Free } else { State::AfterTour(step) };
+        }
+    }
+
+    /// Returns to the step at which the tour has just ended, if it has.
+    pub(crate) fn reopen_tour(&mut self) {
+        if let State::AfterTour(step) = self.state {
+            self.go_to_tour_step(step, false);
         }
     }
 }

@@ -12,6 +12,7 @@ mod lectures;
 mod puzzles;
 mod runs;
 mod settings;
+mod steps;
 mod teach;
 mod views;
 
@@ -23,6 +24,8 @@ pub use runs::{
     WindowMessage,
 };
 pub use settings::{Control, SettingsMessage};
+pub(crate) use steps::StepAction;
+pub use steps::Steps;
 pub use teach::{ChosenFile, TeachMessage};
 pub use views::ViewMessage;
 

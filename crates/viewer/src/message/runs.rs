@@ -54,6 +54,8 @@ pub enum RunMessage {
     Reset,
     /// Opens the part of the tour with this index.
     OpenTour(usize),
+    /// Opens a part of the tour, and takes its first steps at once.
+    OpenTourStep { part: usize, steps_done: usize },
     /// Opens the puzzles at an [address](crate::state::puzzle_address).
     OpenPuzzle(String),
     /// Restores the nearest entry of the undo stack, which is in another run.

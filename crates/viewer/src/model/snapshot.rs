@@ -22,6 +22,7 @@ use super::OfferRow;
 use crate::drawing::Point;
 use crate::drawing::values::ValueMarks;
 use crate::guide::ShownCaption;
+use crate::message::Steps;
 use crate::modes::example::Subject;
 use crate::modes::example::{DiagramFrame, ExampleFrame, HistoryFrame};
 use crate::modes::lecture::{LectureDialog, LectureFrame};
@@ -145,6 +146,8 @@ pub struct Snapshot {
     pub(crate) line_caption: Option<Caption>,
     /// The teacher's own words. They take the place of the app's headline.
     pub(crate) own_words: Option<String>,
+    /// What Next and Previous do in a presented lecture, which takes these keys from the session.
+    pub(crate) lecture_steps: Option<Steps>,
     /// The way through a presentation, which takes the place of the offers.
     pub step_row: Option<StepRow>,
     /// The time of the action whose outcome leads the caption. A view clears it if it has later news.
@@ -241,6 +244,7 @@ impl Snapshot {
             caveat: None,
             line_caption: None,
             own_words: None,
+            lecture_steps: None,
             step_row: None,
             does_finding_lead: false,
             is_outcome_news,

@@ -15,7 +15,7 @@ use ringside_language::{text, translated};
 use crate::chunk::{Chunk, Chunks, Loading};
 use crate::guide::{Guide, ShownCaption};
 use crate::message::Direction;
-use crate::message::Message;
+use crate::message::{Message, Steps};
 use crate::model::Snapshot;
 use crate::session::Session;
 use crate::state::disclosures::Disclosure;
@@ -29,7 +29,6 @@ use crate::state::request_form::RequestForm;
 use crate::state::selection::Selection;
 use crate::state::speed::SpeedChoice;
 use crate::state::stage::Stage;
-use crate::state::step_row::NextStep;
 use crate::state::storage::StorageKey;
 use crate::state::theme::Theme;
 use crate::state::view::ViewKind;
@@ -84,6 +83,8 @@ pub struct ViewModel {
     pub has_unstored_lecture: bool,
     /// The open mode, such as a story or a lesson.
     pub guide: Guide,
+    /// What Next and Previous do.
+    pub steps: Steps,
     /// The mode that the buttons of a presenter's remote control step through, if any.
     pub leading_mode: Option<GuideKind>,
     /// Whether the run has outgrown its address, so that a reload would lose its end.
@@ -118,21 +119,6 @@ impl ViewModel {
         self.layout.panel.filter(|panel| *panel != SidePanel::Script || !self.stage.has_bar())
     }
 
-    /// Whether the open lecture, story or typed example has a next step (`is_forward`) or a previous step.
-    pub fn has_step(&self, is_forward: bool) -> bool {
-        if let Some(lecture) = &self.snapshot.lecture {
-            return lecture.row.as_ref().is_none_or(|row| {
-                if is_forward { row.next != NextStep::End } else { row.has_previous }
-            });
-        }
-        if let Some(example) = &self.snapshot.example {
-            return example.has_steps[usize::from(is_forward)];
-        }
-        self.guide.story().is_some_and(|story| {
-            story.neighbour(is_forward).is_some() || (is_forward && self.guide.is_preparing())
-        })
-    }
-
     pub(crate) fn new(session: &Session, snapshot: Rc<Snapshot>) -> Self {
         let title = title_of(session, &snapshot);
         let mut layout = session.layout;
@@ -160,6 +146,7 @@ impl ViewModel {
                 Some(lecture) => session.stage_while(!lecture.is_away),
                 None => session.stage(),
             },
+            steps: snapshot.lecture_steps.clone().unwrap_or_else(|| session.steps()),
             tab_id: session.environment.tab_id.clone(),
             snapshot,
             scenario: session.run.scenario.clone(),

@@ -2,11 +2,10 @@
 
 use ringside_lab::Command;
 use ringside_lab::frame::planned_event_indices;
-use ringside_language::text;
 
 use super::{Playback, Session};
 use crate::environment::Deadline;
-use crate::guide::{Cue, Event, Pacer, RemoteAction};
+use crate::guide::{Cue, Event, Pacer};
 use crate::state::offer::GuideKind;
 
 impl Session {
@@ -90,29 +89,6 @@ impl Session {
                 }
                 Cue::Stop => return self.set_playback(Playback::Paused),
             }
-        }
-    }
-
-    /// Does what the forward or the back key of a presenter's remote stands for.
-    pub(crate) fn press_remote_key(&mut self, forward: bool) {
-        let has_explained = std::mem::take(&mut self.motion.has_explained);
-        let timeline = &self.run.timeline;
-        match if forward { self.guide.next(timeline) } else { self.guide.previous(timeline) } {
-            RemoteAction::Send(message) => self.post(message),
-            RemoteAction::SkipToFirstAnswer => self.skip_to_answer(),
-            RemoteAction::TakeOfferOrStep => match self.offer_for_remote() {
-                // The press that ends an explanation must not begin something new. A list of steps waits for its motions.
-                Some(offer) if has_explained && self.leading_mode().is_none() => {
-                    self.notify_no_effect(text!(
-                        "That was the end. Press the key again for “{offer}”.",
-                        offer = offer.label()
-                    ));
-                }
-                Some(offer) => self.take_offer(offer),
-                None => self.step(true),
-            },
-            RemoteAction::StepBack => self.step(false),
-            RemoteAction::Nothing => {}
         }
     }
 }

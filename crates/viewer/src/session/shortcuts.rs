@@ -20,11 +20,6 @@ impl Session {
             }
             // The other keys act on the run, which is covered.
             _ if self.guide.is_in_puzzle() => {}
-            Shortcut::RemoteKey { forward } if self.guide.is_in_incident() && self.is_time_up() => {
-                self.layout.review_page = self.layout.review_page.neighbour(forward);
-            }
-            // An incident does not turn back time.
-            Shortcut::RemoteKey { forward: false } if self.guide.is_in_incident() => {}
             Shortcut::RemoteKey { forward } => self.press_remote_key(forward),
             // Only a lecture's outline takes this key.
             Shortcut::AddStep => {}

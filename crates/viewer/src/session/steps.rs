@@ -1,13 +1,15 @@
-//! The steps of the tour and of the first five minutes: when the next one is offered, and what taking it does.
+//! The steps of the guide: what Next and Previous do, when the tour offers its next step, and what taking that does.
 
 use ringside_lab::pace::next_change_before_rest;
 use ringside_lab::story::opening;
 use ringside_lab::views::ring::RingFrame;
 use ringside_lab::{Command, Duration, Instant, Person, RequestId};
+use ringside_language::text;
 
 use super::{EntryKind, MAX_SKIP, Session};
 use crate::chunk::Chunk;
 use crate::guide::Situation;
+use crate::message::{LayoutMessage, Message, StepAction, Steps};
 use crate::state::motion::Motions;
 use crate::state::notice::Notice;
 use crate::state::offer::Offer;
@@ -71,15 +73,48 @@ impl Session {
         self.set_watched(false);
     }
 
-    /// Whether the forward or the back key stays within the guide. The last step of the tour is first played to its end.
-    pub(crate) fn has_step(&self, forward: bool) -> bool {
-        let is_step_playing =
-            matches!(self.first_offer, Some(Offer::SkipAhead | Offer::ContinueStep));
-        self.guide.has_step(forward) || (forward && is_step_playing)
+    /// Returns what Next and Previous would do. An open lecture wraps this.
+    pub(crate) fn steps(&self) -> Steps {
+        Steps::new(|forward| self.step_action(forward))
     }
 
-    /// Moves towards the guide's last step, and returns whether that is reached. Call it again until it is.
-    pub(crate) fn approach_last_step(&mut self) -> bool {
+    pub(crate) fn step_action(&self, forward: bool) -> StepAction {
+        if self.guide.is_in_puzzle() {
+            StepAction::Nothing
+        } else if self.guide.is_in_incident() && self.is_time_up() {
+            let page = self.layout.review_page.neighbour(forward);
+            StepAction::Beyond(LayoutMessage::ShowReviewPage(page).into())
+        } else if self.guide.is_in_incident() && !forward {
+            // An incident does not turn back time.
+            StepAction::Nothing
+        } else {
+            self.guide.step_action(forward, &self.run.timeline, self.offer_for_remote())
+        }
+    }
+
+    /// Does what the forward or the back key of a presenter's remote stands for.
+    pub(crate) fn press_remote_key(&mut self, forward: bool) {
+        let has_explained = std::mem::take(&mut self.motion.has_explained);
+        match self.step_action(forward) {
+            // The press that ends an explanation must not begin something new. A list of steps waits for its motions.
+            StepAction::Beyond(Message::TakeOffer(offer))
+                if has_explained
+                    && self.leading_mode().is_none()
+                    && self.guide.left_guide().is_none() =>
+            {
+                self.notify_no_effect(text!(
+                    "That was the end. Press the key again for “{offer}”.",
+                    offer = offer.label()
+                ));
+            }
+            StepAction::Within(message) | StepAction::Beyond(message) => self.post(message),
+            StepAction::Nothing => {}
+        }
+    }
+
+    /// Moves towards the guide's last step, or the tour's step with this number, and returns whether that is reached. Call it
+    /// again until it is.
+    pub(crate) fn approach_step(&mut self, max_tour_steps: usize) -> bool {
         if self.guide.is_preparing() || self.chunks.is_any_requested() || self.is_replaying() {
             return false;
         }
@@ -88,7 +123,7 @@ impl Session {
             // Each step needs its own entry, to which the back key returns.
             self.undo.begin_action();
         }
-        let message = self.guide.way_to_last_step();
+        let message = self.guide.way_to_last_step(max_tour_steps);
         let is_reached = message.is_none();
         match message {
             Some(message) => self.post(message),

@@ -127,9 +127,12 @@ impl Session {
         Some(self.undo.travel(Direction::Undo, index + 1, present))
     }
 
-    /// Takes back the last step of the tour or the first five minutes, with whatever came after it.
+    /// Takes back the last step of the tour or the first five minutes, with whatever came after it. After the tour's end,
+    /// takes back that end.
     pub(super) fn undo_step(&mut self) {
-        let Some(Step::Tour(step)) = self.guide.place().map(|place| place.step) else { return };
+        let Some(Step::Tour(step)) = self.guide.place().map(|place| place.step) else {
+            return self.guide.reopen_tour();
+        };
         let run_id = self.run.id;
         let is_before = |state: &SavedState| {
             state.run_id == run_id
@@ -137,6 +140,9 @@ impl Session {
         };
         if let Some(state) = self.pass_entries_to(&is_before) {
             self.return_to(&state);
+        } else if let (Some(part), Some(steps_done)) = (step.part, step.steps_done.checked_sub(1)) {
+            // The user has come by a link, which has no earlier states.
+            self.post(RunMessage::OpenTourStep { part, steps_done });
         }
     }
 

@@ -11,7 +11,6 @@ pub struct StepRow {
     /// The number of steps, or 0 if they are not counted.
     pub count: usize,
     pub next: NextStep,
-    pub has_previous: bool,
     /// The longest of the buttons that the presentation has. Every other one is as wide, so that nothing moves.
     pub widest: NextStep,
 }

@@ -315,7 +315,7 @@ fn the_story_of_a_partition_highlights_things_that_its_picture_has() {
     tab.wait_until(|model| model.guide.story().is_some_and(|story| story.step_index().is_some()));
     tab.pause();
     let mut count = 0;
-    while tab.model().guide.has_step(true) {
+    while tab.model().steps.has(true) {
         for name in &tab.model().selection.emphasis.highlighted {
             assert_says(tab.scene().description.split('.').next().unwrap(), name);
             count += 1;

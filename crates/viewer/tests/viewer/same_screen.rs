@@ -291,7 +291,7 @@ const EXAMPLE: &str = "R=1 W=1\nx = old\nAnn writes x = new, lost to C\nBen read
 fn at_every_step_of_a_presented_example() {
     for text in [EXAMPLE, "P1: W(x)a\nP2: R(x)a R(x)NIL", "P1: a b\nP2: c d\nb -> c\na and d?"] {
         let mut tab = presenting(text);
-        let is_over = |tab: &Tab| !tab.model().has_step(true);
+        let is_over = |tab: &Tab| !tab.model().steps.has(true);
         assert!(follow(&mut tab, is_over) > 2, "{text}");
         reopen(&mut tab);
     }

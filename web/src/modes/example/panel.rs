@@ -16,6 +16,7 @@ use super::text::ExampleText;
 use crate::browser::styles;
 use crate::panels::guarantees::model_checking::scope_details;
 use crate::runtime::Runtime;
+use crate::shell::on_step;
 use crate::widgets::{Choice, Icon, Select, icon, read_more};
 
 pub(super) const STYLES: &str = include_str!("../../../../static/styles/example.css");
@@ -52,7 +53,7 @@ pub(crate) fn example_panel(runtime: &Runtime, model: &ViewModel) -> Html {
     styles::add(STYLES);
     let Some(frame) = &model.snapshot.example else { return Html::default() };
     if model.embedding.is_some() {
-        return embedded_steps(runtime, frame, model.is_presenting_lecture());
+        return embedded_steps(runtime, model, frame);
     }
     let title = text!("My example");
     html! {
@@ -87,18 +88,17 @@ pub(crate) fn example_panel(runtime: &Runtime, model: &ViewModel) -> Html {
 }
 
 /// Renders what an embedded example has in place of the editor: its current line, and the buttons that step.
-fn embedded_steps(runtime: &Runtime, frame: &ExampleFrame, is_in_lecture: bool) -> Html {
+fn embedded_steps(runtime: &Runtime, model: &ViewModel, frame: &ExampleFrame) -> Html {
     let line = frame.text.lines().zip(1..).find(|(_, number)| *number == frame.line);
-    let [has_previous, has_next] = frame.has_steps;
     html! {
         <div class="example-steps">
             <code>{ line.map(|(line, _)| statement_without_answer(line)) }</code>
             // A lecture has its own row.
-            <span hidden={is_in_lecture} data-repeats="">
-                <button type="button" aria-disabled={(!has_previous).to_string()} onclick={runtime.send_callback(ExampleMessage::Previous)}>
+            <span hidden={model.snapshot.lecture.is_some()} data-repeats="">
+                <button type="button" aria-disabled={(!model.steps.has(false)).to_string()} onclick={on_step(runtime, model, false)}>
                     { text!("Previous") }
                 </button>
-                <button type="button" class="primary" aria-disabled={(!has_next).to_string()} onclick={runtime.send_callback(ExampleMessage::Next)}>
+                <button type="button" class="primary" aria-disabled={(!model.steps.has(true)).to_string()} onclick={on_step(runtime, model, true)}>
                     { next_label(frame) }
                 </button>
             </span>

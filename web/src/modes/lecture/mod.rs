@@ -46,7 +46,7 @@ fn bar(runtime: &Runtime, frame: &LectureFrame) -> Html {
     html! {
         <nav class="lecture-bar" aria-label={frame.lecture.title.clone()}>
             if let Some(row) = frame.row.clone() {
-                <StepButtons {row} is_plain={true} on_title={runtime.send_callback(LectureMessage::ShowParts)} />
+                <StepButtons has_previous={runtime.model().steps.has(false)} {row} is_plain={true} on_title={runtime.send_callback(LectureMessage::ShowParts)} />
             } else if let Some(offer) = frame.way_back {
                 { button(runtime, "primary", &offer.label(), LectureMessage::ComeBack) }
             }

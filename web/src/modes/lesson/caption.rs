@@ -5,12 +5,12 @@ use ringside_teaching::course::{Term, split_at_terms};
 use ringside_teaching::lesson::Goal;
 use ringside_viewer::ViewModel;
 use ringside_viewer::modes::lesson::{LessonFrame, LessonMessage};
-use ringside_viewer::runs::navigation::StoryMessage;
 use ringside_viewer::state::lesson::Section;
 use yew::prelude::*;
 
 use super::styles::add_styles;
 use crate::runtime::Runtime;
+use crate::shell::on_step;
 use crate::shell::{caption_content, sentence_with};
 
 /// Renders the caption while a lesson is open.
@@ -76,7 +76,7 @@ fn demo_bar(
     let is_over = model.guide.story()?.is_at_end() && part + 1 >= lesson.runs.len();
     Some(html! {
         <div class="lesson-demo">
-            <button type="button" disabled={!model.has_step(false)} onclick={runtime.send_callback(StoryMessage::Previous)}>{ text!("Back") }</button>
+            <button type="button" disabled={!model.steps.has(false)} onclick={on_step(runtime, model, false)}>{ text!("Back") }</button>
             <button type="button" class="primary" data-repeats="" disabled={is_over} onclick={runtime.send_callback(LessonMessage::Next)}>
                 { frame.awaited_action.as_deref().unwrap_or(text!("Next step")) }
             </button>

@@ -5,7 +5,6 @@ use ringside_teaching::lesson::{Challenge, Lesson};
 use ringside_viewer::ViewModel;
 use ringside_viewer::guide::StoryState;
 use ringside_viewer::modes::lesson::{LessonFrame, LessonMessage, Progress, QuestionStage};
-use ringside_viewer::runs::navigation::StoryMessage;
 use ringside_viewer::state::lesson::Section;
 use yew::prelude::*;
 
@@ -18,6 +17,7 @@ use super::question::{earlier_captions, question};
 use super::rules::rules;
 use crate::runs::export::open_file_button;
 use crate::runtime::Runtime;
+use crate::shell::on_step;
 use crate::widgets::{Icon, icon, manual_link};
 
 /// The element id of the button that leads on in a lesson.
@@ -167,7 +167,7 @@ fn between(
                     { word }
                 </button>
                 if is_self_paced {
-                    <button type="button" class="lesson-back" data-repeats="" disabled={!model.has_step(false)} onclick={runtime.send_callback(StoryMessage::Previous)}>{ text!("Back") }</button>
+                    <button type="button" class="lesson-back" data-repeats="" disabled={!model.steps.has(false)} onclick={on_step(runtime, model, false)}>{ text!("Back") }</button>
                 } else if story.is_some() && !is_over && !frame.is_before_class {
                     <button type="button" onclick={runtime.send_callback(LessonMessage::Skip)}>{ skip }</button>
                 }

@@ -3,7 +3,6 @@
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::{Question, Text};
 use ringside_viewer::modes::lesson::{LessonFrame, LessonMessage, Progress, QuestionStage};
-use ringside_viewer::runs::navigation::StoryMessage;
 use web_sys::{HtmlInputElement, SubmitEvent};
 use yew::prelude::*;
 
@@ -11,6 +10,7 @@ use super::caption::with_terms;
 use super::panel::NEXT_ID;
 use crate::runtime::Runtime;
 use crate::shell::CHOICES;
+use crate::shell::on_step;
 
 /// The element id of the form, to which the choices belong although they stand under the question.
 const FORM: &str = "lesson-form";
@@ -76,8 +76,8 @@ pub(super) fn question(
             { earlier_captions(frame) }
             <div class="lesson-buttons" data-repeats="">
                 <button type="submit" id={NEXT_ID} class="primary" disabled={needs_pick}>{ word }</button>
-                if stage != QuestionStage::Await && model.has_step(false) {
-                    <button type="button" class="lesson-back" onclick={runtime.send_callback(StoryMessage::Previous)}>{ text!("Back") }</button>
+                if stage != QuestionStage::Await && model.steps.has(false) {
+                    <button type="button" class="lesson-back" onclick={on_step(runtime, model, false)}>{ text!("Back") }</button>
                 }
             </div>
         </form>

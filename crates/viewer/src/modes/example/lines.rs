@@ -464,7 +464,7 @@ impl LinePlayer {
     fn step_row(&self, title: &str, frame: &ExampleFrame) -> StepRow {
         let groups = || self.steps.chunk_by(|one, next| one.start == next.start);
         let current_start = self.current_step().map(|step| step.start);
-        let [has_previous, has_next] = frame.has_steps;
+        let [_, has_next] = frame.has_steps;
         StepRow {
             title: title.to_owned(),
             number: groups().filter(|group| Some(group[0].start) <= current_start).count(),
@@ -474,7 +474,6 @@ impl LinePlayer {
                 (false, true) => NextStep::Step,
                 (false, false) => NextStep::End,
             },
-            has_previous,
             widest: if self.steps.iter().any(|step| step.is_question) {
                 NextStep::Answer
             } else {

@@ -168,9 +168,9 @@ pub(super) fn show(
     } else if let Some(step) = step {
         snapshot.own_words = step.own_words().map(str::to_owned);
     }
-    let row =
-        (!is_editing && !is_away).then(|| row(open, session, place.stop, snapshot.step_row.take()));
+    let row = (!is_editing && !is_away).then(|| row(open, place.stop, snapshot.step_row.take()));
     if !is_editing {
+        snapshot.lecture_steps = Some(open.steps(session));
         // A puzzle and an incident have the row in a bar.
         snapshot.step_row = row
             .clone()
@@ -199,19 +199,16 @@ pub(super) fn show(
 }
 
 /// Returns the lecture's row. It keeps the count of a typed example's own row.
-fn row(open: &OpenLecture, session: &Session, stop: Stop, example_row: Option<StepRow>) -> StepRow {
+fn row(open: &OpenLecture, stop: Stop, example_row: Option<StepRow>) -> StepRow {
     let part = open.lecture.parts.get(stop.part);
-    let has_own_steps = matches!(open.shown, Shown::Ready(_)) && session.has_step(false);
     let mut row = example_row.unwrap_or(StepRow {
         title: String::new(),
         number: stop.step + 1,
         count: part.map_or(0, |part| part.steps.len()),
         next: NextStep::Step,
-        has_previous: false,
         widest: NextStep::End,
     });
     row.title.clone_from(part.map_or(&open.lecture.title, |part| &part.title));
-    row.has_previous = has_own_steps || stop != Stop::default();
     if row.next != NextStep::Answer {
         row.next = if part.is_some() { NextStep::Step } else { NextStep::End };
     }

@@ -184,7 +184,7 @@ impl Handout {
         self.parts.last_mut()?.entries.extend(entry);
         if let Shown::Ready(ready) = &open.shown
             && self.has_pictures(open)
-            && session.guide.has_step(true)
+            && session.step_action(true).is_within()
         {
             session.undo.skip_entry();
             session.end_motion();

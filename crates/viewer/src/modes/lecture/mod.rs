@@ -142,8 +142,8 @@ impl Lectures {
             LectureMessage::Pick(is_on) => session.selection.is_picking = is_on,
             LectureMessage::BeginHandout(typed_url) => self.begin_handout(session, typed_url),
             LectureMessage::ComeBack => open.come_back(session),
-            LectureMessage::Next => open.next(session),
-            LectureMessage::Previous => open.previous(session),
+            LectureMessage::Next => open.step(session, true),
+            LectureMessage::Previous => open.step(session, false),
             other => {
                 self.dialog = None;
                 self.handle_choice(session, &other);

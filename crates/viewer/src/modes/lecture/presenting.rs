@@ -3,10 +3,45 @@
 use super::open::{OpenLecture, Shown, mode_of, set_mode, stop_of};
 use super::playing::Play;
 use crate::environment::Deadline;
+use crate::message::{LectureMessage, StepAction, Steps};
 use crate::session::Session;
 use crate::state::lecture::{LectureMode, Stop};
 
+/// What Next or Previous does in a presented lecture.
+enum Move {
+    /// The guide of a ready part, or of a story that was opened for a question, takes the key.
+    InGuide,
+    /// Shows the present step, to which the lecture is playing or which the user has left.
+    ComeBack,
+    To(Stop),
+}
+
 impl OpenLecture {
+    fn move_for(&self, session: &Session, forward: bool) -> Option<Move> {
+        let guide_has_step = session.step_action(forward).is_within();
+        if self.is_away(session) {
+            let is_in_story =
+                session.guide.tells_story() && (guide_has_step || session.guide.is_preparing());
+            return Some(if is_in_story { Move::InGuide } else { Move::ComeBack });
+        }
+        match &self.shown {
+            _ if forward && self.play.is_some() => Some(Move::ComeBack),
+            Shown::Ready(ready) if guide_has_step || (forward && ready.is_awaited) => {
+                Some(Move::InGuide)
+            }
+            _ => self.neighbour(stop_of(session), forward).map(Move::To),
+        }
+    }
+
+    /// Returns what Next and Previous do while the lecture is presented.
+    pub(super) fn steps(&self, session: &Session) -> Steps {
+        Steps::new(|forward| {
+            let message = if forward { LectureMessage::Next } else { LectureMessage::Previous };
+            self.move_for(session, forward)
+                .map_or(StepAction::Nothing, |_| StepAction::Within(message.into()))
+        })
+    }
+
     pub(super) fn present(&mut self, session: &mut Session, stop: Stop) {
         if !self.lecture.parts.is_empty() {
             self.leave_run(session);
@@ -30,20 +65,28 @@ impl OpenLecture {
         }
     }
 
-    pub(super) fn next(&mut self, session: &mut Session) {
+    /// Handles Next or Previous.
+    pub(super) fn step(&mut self, session: &mut Session, forward: bool) {
         session.close_all_controls();
-        let stop = stop_of(session);
-        if self.is_away(session) {
-            return self.step_in_detour(session, true);
-        } else if self.play.is_some() {
-            return self.come_back(session);
+        match (self.move_for(session, forward), &self.shown) {
+            (None, _) => {}
+            (Some(Move::InGuide), Shown::Ready(ready)) if !self.is_away(session) => {
+                ready.press_remote_key(session, forward);
+            }
+            (Some(Move::InGuide), _) => session.press_remote_key(forward),
+            (Some(Move::ComeBack), _) => self.come_back(session),
+            (Some(Move::To(next)), _) if forward => self.play_to(session, next),
+            (Some(Move::To(previous)), _) => {
+                self.go_to(session, previous);
+                if let Shown::Ready(ready) = &mut self.shown {
+                    ready.is_going_to_end = true;
+                }
+            }
         }
-        if let Shown::Ready(ready) = &self.shown
-            && (ready.is_awaited || session.has_step(true))
-        {
-            return ready.press_remote_key(session, true);
-        }
-        let Some(next) = self.neighbour(stop, true) else { return };
+    }
+
+    /// Plays to the next stop if its run continues the shown one, and otherwise shows it at once.
+    fn play_to(&mut self, session: &mut Session, next: Stop) {
         match (&self.shown, Shown::read(&self.lecture, next)) {
             (Shown::Step(from), Shown::Step(to))
                 if to.continues(from)
@@ -60,37 +103,6 @@ impl OpenLecture {
                 self.continue_play(session, &session.deadline(0.0));
             }
             _ => self.go_to(session, next),
-        }
-    }
-
-    pub(super) fn previous(&mut self, session: &mut Session) {
-        session.close_all_controls();
-        if self.is_away(session) {
-            return self.step_in_detour(session, false);
-        }
-        let stop = stop_of(session);
-        match &self.shown {
-            Shown::Ready(ready) if session.has_step(false) => {
-                ready.press_remote_key(session, false);
-            }
-            _ => {
-                let Some(previous) = self.neighbour(stop, false) else { return };
-                self.go_to(session, previous);
-                if let Shown::Ready(ready) = &mut self.shown {
-                    ready.is_going_to_end = true;
-                }
-            }
-        }
-    }
-
-    /// Goes through a story that the user has opened, and otherwise returns to the lecture.
-    fn step_in_detour(&mut self, session: &mut Session, forward: bool) {
-        let is_in_story =
-            session.guide.standalone_story().is_some() && session.guide.left_guide().is_none();
-        if is_in_story && (session.guide.is_preparing() || session.has_step(forward)) {
-            session.press_remote_key(forward);
-        } else {
-            self.come_back(session);
         }
     }
 

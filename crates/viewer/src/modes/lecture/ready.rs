@@ -259,7 +259,7 @@ impl ReadyRun {
 
     pub(super) fn work(&mut self, session: &mut Session) {
         if self.is_going_to_end && !self.is_awaited {
-            self.is_going_to_end = !self.is_left(session) && !session.approach_last_step();
+            self.is_going_to_end = !self.is_left(session) && !session.approach_step(usize::MAX);
         }
     }
 

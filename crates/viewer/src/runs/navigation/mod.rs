@@ -43,7 +43,10 @@ use stories::{continue_preparing_story, handle_story, tell_story};
 
 /// The feature that opens runs.
 #[derive(Debug, Default)]
-pub struct Navigation;
+pub struct Navigation {
+    /// The number of steps of the tour's open part that are to be taken at once.
+    tour_goal: Option<usize>,
+}
 
 /// A message for [`Navigation`], which both opens runs and tells their stories.
 #[derive(Debug)]
@@ -69,13 +72,29 @@ impl Feature for Navigation {
 
     fn handle(&mut self, session: &mut Session, message: NavigationMessage) {
         match message {
-            NavigationMessage::Run(message) => handle_run_message(session, message),
+            NavigationMessage::Run(message) => {
+                self.tour_goal = match message {
+                    RunMessage::OpenTourStep { steps_done, .. } => Some(steps_done),
+                    _ => None,
+                };
+                handle_run_message(session, message);
+            }
             NavigationMessage::Story(message) => handle_story(session, message),
         }
     }
 
     fn work(&mut self, session: &mut Session, deadline: &Deadline) {
         continue_preparing_story(session, deadline);
+        if let Some(goal) = self.tour_goal {
+            let is_over = session.guide.tour_part().is_none()
+                || session.guide.left_guide().is_some()
+                || session.approach_step(goal);
+            self.tour_goal.take_if(|_| is_over);
+        }
+    }
+
+    fn is_busy(&self, _session: &Session) -> bool {
+        self.tour_goal.is_some()
     }
 
     fn update(&mut self, session: &mut Session) {
@@ -139,7 +158,9 @@ fn handle_run_message(session: &mut Session, message: RunMessage) {
                 session.begin_opening();
             }
         }
-        RunMessage::OpenTour(part) => open_tour(session, part),
+        RunMessage::OpenTour(part) | RunMessage::OpenTourStep { part, .. } => {
+            open_tour(session, part);
+        }
         RunMessage::OpenShortestRun(question, run) => show_shortest_run(session, question, &run),
         RunMessage::OpenPuzzle(address) => open_puzzle(session, address),
         RunMessage::Reset => reset_run_and_form(session),
