@@ -22,7 +22,7 @@ use crate::environment::{Clock, Environment};
 use crate::message::{BrowserMessage, Message, RunMessage, UrlMessage};
 use crate::model::{Feature, LoadedFeature, Snapshot, ViewModel};
 use crate::panels::readings;
-use crate::session::{Cause, Playback, Session};
+use crate::session::{Cause, Change, Playback, Session};
 use crate::snapshot_rate::SnapshotRate;
 use crate::state::notice::Notice;
 use crate::views::twins::Twins;
@@ -49,8 +49,10 @@ pub struct Viewer {
     waiting_messages: Vec<(Chunk, Message)>,
     /// The messages of the user's last action, if their code did not arrive. "Try again" sends them again.
     dropped_messages: Vec<Message>,
-    /// The actions that wait for the end of a seek, oldest first.
+    /// The inputs that wait for the end of a seek, oldest first.
     after_seek: VecDeque<Message>,
+    /// The messages that continue an action, and wait for the end of a seek or of a replay, oldest first.
+    continuations: Vec<Message>,
     model: Rc<ViewModel>,
     animation: AnimationLoop,
 }
@@ -83,6 +85,7 @@ impl Viewer {
             waiting_messages: Vec::new(),
             dropped_messages: Vec::new(),
             after_seek: VecDeque::new(),
+            continuations: Vec::new(),
             model,
             animation: AnimationLoop::default(),
         };
@@ -95,8 +98,7 @@ impl Viewer {
     ///
     /// An action that comes during a seek waits for the seek's end, because finishing that at once could block the page.
     pub fn handle(&mut self, message: Message) {
-        if message.needs_end_of_seek() && (self.session.is_seeking() || !self.after_seek.is_empty())
-        {
+        if self.session.seek_delays(&message) {
             return self.after_seek.push_back(message);
         }
         self.handle_now(message);
@@ -104,11 +106,23 @@ impl Viewer {
     }
 
     fn handle_waiting_actions(&mut self) {
+        if self.continuations.iter().any(|message| !self.must_wait(message)) {
+            self.session.inbox.extend(self.continuations.drain(..));
+            self.dispatch();
+            self.rebuild_model();
+            self.paint();
+            self.request_frame_or_timer();
+        }
         while !self.session.is_seeking()
             && let Some(message) = self.after_seek.pop_front()
         {
             self.handle_now(message);
         }
+    }
+
+    fn must_wait(&self, message: &Message) -> bool {
+        self.session.seek_delays(message)
+            || (self.session.is_replaying_link() && message.need().includes_whole_run())
     }
 
     fn handle_now(&mut self, message: Message) {
@@ -284,7 +298,8 @@ impl Viewer {
 
     /// Completes a seek and the background work of all features at once, so that the run can be exported.
     pub fn finish_work(&mut self) {
-        self.session.complete_seek();
+        self.session.continue_seek(&self.session.deadline(f64::INFINITY));
+        self.handle_waiting_actions();
         self.session.end_motion();
         self.session.set_watched(false);
         self.dispatch();
@@ -305,6 +320,10 @@ impl Viewer {
     fn dispatch(&mut self) {
         loop {
             if let Some(change) = self.session.changes.pop_front() {
+                if change == Change::Run {
+                    // They were meant for the run that is gone.
+                    self.continuations.retain(|message| !message.need().includes_whole_run());
+                }
                 for (_, feature) in &mut self.features {
                     feature.state.on_change(&mut self.session, change);
                 }
@@ -319,6 +338,9 @@ impl Viewer {
     /// Passes a message to the session or to its feature. If the feature is not installed, this queues the message and
     /// requests the feature's code.
     fn deliver(&mut self, message: Message) {
+        if self.must_wait(&message) {
+            return self.continuations.push(message);
+        }
         match message {
             Message::Browser(BrowserMessage::ChunkMissing(chunk)) => {
                 self.drop_waiting_messages(chunk);

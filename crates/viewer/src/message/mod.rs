@@ -15,6 +15,7 @@ mod settings;
 mod steps;
 mod teach;
 mod views;
+mod waiting;
 
 pub use guides::{ExampleMessage, IncidentMessage, LessonMessage, StoryMessage};
 pub use lectures::{LectureChange, LectureMessage, LibraryAction};
@@ -28,6 +29,7 @@ pub(crate) use steps::StepAction;
 pub use steps::Steps;
 pub use teach::{ChosenFile, TeachMessage};
 pub use views::ViewMessage;
+pub(crate) use waiting::Need;
 
 use std::convert::Infallible;
 
@@ -165,60 +167,13 @@ impl Message {
                 | Self::WorkerAnswer(..)
                 | Self::WorkerStopped(_)
                 | Self::Stored(..)
-                | Self::Lecture(LectureMessage::NotStored { .. })
+                | Self::Lecture(
+                    LectureMessage::NotStored { .. } | LectureMessage::HandoutPictures(_)
+                )
                 | Self::Url(_)
                 | Self::Host(_)
                 | Self::Notify(_)
         )
-    }
-
-    /// Whether it changes the run or moves in it, and so cannot be handled before a link's replay has ended.
-    pub(crate) const fn needs_whole_run(&self) -> bool {
-        match self {
-            Self::Time(message) => !matches!(
-                message,
-                TimeMessage::Play(_)
-                    | TimeMessage::SetSpeed(_)
-                    | TimeMessage::StopReplay
-                    | TimeMessage::ContinueReplay
-            ),
-            Self::Shortcut(
-                Shortcut::Step { .. }
-                | Shortcut::RemoteKey { .. }
-                | Shortcut::ToMark { .. }
-                | Shortcut::ToStart
-                | Shortcut::ToEnd,
-            )
-            | Self::Selection(SelectionMessage::ToggleMessageMenu(_))
-            | Self::Form(FormMessage::SetCoordinator(_))
-            | Self::Story(StoryMessage::Next | StoryMessage::Previous | StoryMessage::Close)
-            | Self::ActOnGroup(..)
-            | Self::DeliverLate(..)
-            | Self::Depart(_)
-            | Self::TakeOffer(_)
-            | Self::Explain(_)
-            | Self::View(_) => true,
-            _ => self.acts_on_cluster(),
-        }
-    }
-
-    /// Whether it needs the moment that a seek is on its way to. Another seek replaces that one instead.
-    pub(crate) const fn needs_end_of_seek(&self) -> bool {
-        match self {
-            Self::Time(
-                TimeMessage::ToMoment(_)
-                | TimeMessage::ToColumn(_)
-                | TimeMessage::ToMark(_)
-                | TimeMessage::ToEnd,
-            )
-            | Self::Shortcut(Shortcut::ToStart | Shortcut::ToEnd) => false,
-            Self::Undo
-            | Self::Redo
-            | Self::Time(TimeMessage::Play(true))
-            | Self::Shortcut(Shortcut::PlayOrPause | Shortcut::AddStep)
-            | Self::Settings(_) => true,
-            _ => self.needs_whole_run(),
-        }
     }
 
     /// Whether it sends a request or changes the cluster, without any code that is loaded later.

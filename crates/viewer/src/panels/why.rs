@@ -41,7 +41,6 @@ impl Feature for Explanations {
 
     /// Stops time, selects the operation, and opens its messages with the card beside them.
     fn handle(&mut self, session: &mut Session, request: RequestId) {
-        session.complete_seek();
         let before = session.layout.before_why.unwrap_or(BeforeWhy {
             picture: session.layout.picture(),
             was_following: session.selection.is_following,

@@ -118,7 +118,6 @@ fn open_workload(session: &mut Session, name: &str, text: &str) {
         Ok(workload) => workload,
         Err(error) => return refuse_file(session, name, &error.to_string()),
     };
-    session.complete_seek();
     let run_workload = workload.apply_to(&present_traffic(session.lab()));
     if session.execute_user_command(Command::Workload(run_workload)).is_ok() {
         let notes = workload.notes.join(" ");

@@ -54,7 +54,6 @@ pub struct Share {
 
 impl Share {
     fn open(&mut self, session: &mut Session) {
-        session.complete_seek();
         let fragment = shared_fragment(session);
         self.frame = None;
         if let Ok(fragment) = &fragment {

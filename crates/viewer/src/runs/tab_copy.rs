@@ -159,6 +159,7 @@ impl StoredState {
             self.branches.into_iter().map(branch).collect::<Option<_>>()?;
         let HistoryEntry { run_id, origin } = HistoryEntry::read(&self.run)?;
         Some(SavedState {
+            stands_in_for: None,
             run_id,
             origin,
             scenario: match self.scenario {

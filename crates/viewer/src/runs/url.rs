@@ -62,7 +62,6 @@ fn share(session: &mut Session) {
     if session.guide.standalone_story().is_some() {
         session.post(RunMessage::ShareLink);
     } else {
-        session.complete_seek();
         let fragment = present_fragment(session);
         share_fragment(session, fragment);
     }
@@ -224,8 +223,6 @@ fn store_run_in_tab(session: &mut Session) {
 }
 
 fn set_language(session: &mut Session, language: Language) {
-    // A run that is on its way to a moment would not be stored.
-    session.complete_seek();
     session.url_state.next_language = Some(language);
     session.save_in_browser(StorageKey::Language, language.tag());
     // The language in a URL takes precedence over the stored one.

@@ -386,18 +386,16 @@ impl Session {
         }
     }
 
-    /// Completes a seek or the replay of a run, so that all its settings are in force.
-    pub(crate) fn catch_up(&mut self) {
+    /// Completes the replay of a link at once, for a handler that has started that replay and needs its end.
+    pub(crate) fn complete_replay(&mut self) {
         if self.is_replaying_link() {
             self.continue_replay(&self.deadline(f64::INFINITY));
         }
-        self.complete_seek();
     }
 
     /// Seeks to the furthest moment that the run has reached, and begins a measurement. If no workload with reads is
     /// running, this starts one, except during a challenge.
     pub(crate) fn start_measurement(&mut self) {
-        self.catch_up();
         self.set_playback(Playback::Paused);
         self.run.timeline.seek(self.run.timeline.furthest());
         self.record_action(EntryKind::Run);

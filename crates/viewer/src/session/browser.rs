@@ -52,8 +52,6 @@ impl Session {
             }
             BrowserMessage::PageReachable(is_reachable) => self.can_reload = is_reachable,
             BrowserMessage::Reload => {
-                // A run that is on its way to a moment would not be stored.
-                self.complete_seek();
                 self.emit(Effect::Reload);
             }
             BrowserMessage::NotStored(key) => self.report_not_stored(key),

@@ -160,7 +160,7 @@ impl Session {
     /// the user may have stepped back to just before a partition that begins at this instant. A new request then still
     /// meets the partition.
     pub(crate) fn process_due_events(&mut self) {
-        self.catch_up();
+        self.assert_no_seek();
         self.run.timeline.advance_to(self.run.timeline.now());
     }
 

@@ -56,8 +56,7 @@ impl Session {
         if !self.guide.is_in_control() {
             return;
         }
-        // Finish a seek to a step now. If it finished later, it would switch back to the view of that step.
-        self.complete_seek();
+        self.assert_no_seek();
         self.set_playing(false);
         self.suspend_guide();
     }

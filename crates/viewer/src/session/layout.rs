@@ -90,7 +90,6 @@ impl Session {
             if self.guide.pauses_in_other_views() {
                 self.interrupt_guide();
             } else {
-                self.complete_seek();
                 self.suspend_guide();
             }
         }

@@ -56,7 +56,7 @@ pub use run::Change;
 pub(crate) use run::{OwnRun, Run};
 pub(crate) use seek::{FollowUp, Goal};
 pub(crate) use shown::shown_values;
-pub(crate) use undo_stack::{Entry, EntryKind, SavedState};
+pub(crate) use undo_stack::{Entry, EntryKind, SavedState, UndoEntry};
 pub(crate) use url::UrlState;
 
 use crate::chunk::{Chunk, Chunks, Loading};
@@ -169,7 +169,7 @@ impl Session {
         let storage = &environment.storage;
         let mut session = Self {
             run: Run::for_first_visit(),
-            undo: undo_stack::UndoStack::default(),
+            undo: undo_stack::UndoStack::new(environment.started_ms),
             playback: Playback::Paused,
             speed: storage.get(StorageKey::Speed).and_then(SpeedChoice::parse).unwrap_or_default(),
             pacing: Pacing::default(),

@@ -11,7 +11,7 @@ use ringside_language::text;
 use super::seek::Seek;
 use super::{Cause, Session};
 use crate::guide::Event;
-use crate::message::Message;
+use crate::message::{Message, Need};
 use crate::state::notice::Notice;
 use crate::state::view_params::Position;
 
@@ -121,7 +121,7 @@ impl Session {
     pub(crate) fn is_playing(&self) -> bool {
         match &self.playback {
             Playback::Playing | Playback::Measuring(_) => true,
-            Playback::Seeking(seek) => seek.plays_on_arrival(),
+            Playback::Seeking(seek) => seek.then_play,
             Playback::Replaying(replay) => replay.then_play,
             Playback::Paused | Playback::PreparingStory(..) => false,
         }
@@ -169,8 +169,8 @@ impl Session {
         if plays == self.is_playing() {
             return;
         }
-        self.complete_seek();
         match &mut self.playback {
+            Playback::Seeking(seek) => seek.then_play = plays,
             Playback::Replaying(replay) => replay.then_play = plays,
             // The story plays by itself as soon as it is ready.
             Playback::PreparingStory(..) => {}
@@ -182,9 +182,9 @@ impl Session {
         }
     }
 
-    /// Stops time for a step of the user's own. A seek or a replay is completed, a skip ends where it is, and a story waits.
+    /// Stops time for a step of the user's own. A skip ends where it is, and a story waits.
     pub(crate) fn pause_for_user(&mut self) {
-        self.catch_up();
+        self.assert_no_seek();
         self.suspend_guide();
         self.set_playback(Playback::Paused);
         self.reached_mark = None;
@@ -197,9 +197,25 @@ impl Session {
         }
     }
 
+    /// Whether a message has to wait for the end of a seek.
+    pub(crate) fn seek_delays(&self, message: &Message) -> bool {
+        self.is_seeking()
+            && match message.need() {
+                Need::Nothing | Need::WholeRun => false,
+                Need::StoryAtRest => self.guide.is_in_control(),
+                Need::Moment | Need::MomentOfWholeRun => true,
+            }
+    }
+
+    /// Asserts that the message which is being handled has waited for a seek's end, as its [`Need`] must say.
+    #[track_caller]
+    pub(crate) fn assert_no_seek(&self) {
+        debug_assert!(!self.is_seeking(), "the run is only passing through this moment");
+    }
+
     /// Refuses an action that needs the whole run while a link is being replayed. Returns whether it has.
     pub(crate) fn refuse_during_replay(&mut self, message: &Message) -> bool {
-        let is_refused = self.is_replaying_link() && message.needs_whole_run();
+        let is_refused = self.is_replaying_link() && message.need().includes_whole_run();
         if is_refused {
             let text = text!("The run is still being replayed. Wait for its end, or click Stop.");
             self.notify_while(Notice::refused(text), Cause::Replay);

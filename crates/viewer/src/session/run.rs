@@ -10,7 +10,7 @@ use ringside_lab::{BuiltIn, ClientId, Focus, Instant, Lab, RequestId, Scenario};
 
 use super::advance::Pacing;
 use super::branches::Branches;
-use super::undo_stack::EntryKind;
+use super::undo_stack::UndoEntry;
 use super::{Playback, Replay, Session};
 use crate::state::former_run::FormerRun;
 use crate::state::history::Origin;
@@ -61,7 +61,7 @@ pub(crate) struct Run {
 }
 
 /// The run that the user has left to try out others, one after the other.
-#[derive(Clone)]
+#[derive(Clone, Debug)]
 pub(crate) struct OwnRun {
     pub(crate) id: u64,
     /// Its settings, if she tries other rings. Otherwise she watches the cells of Compare.
@@ -130,11 +130,10 @@ impl Run {
 }
 
 impl Session {
-    /// Shows another run, paused, and records the present state for Undo. If `replay` is given, the new run is replayed up
-    /// to the position that its link names.
-    pub(crate) fn replace_run(&mut self, run: Run, replay: Option<Replay>) {
+    /// Shows another run, paused. If `replay` is given, the new run is replayed up to the position that its link names.
+    pub(crate) fn replace_run(&mut self, run: Run, replay: Option<Replay>, entry: UndoEntry) {
         let left = self.leave_state();
-        self.undo.record(left, EntryKind::Run);
+        self.undo.record_replaced(left, entry);
         self.url_state.has_warned_of_length = false;
         self.memory.forget_warning();
         // A story can override the user's view and speed. Restore them.

@@ -49,10 +49,13 @@ pub(crate) enum FollowUp {
     StepBack,
     /// Explain this operation.
     Explain(RequestId),
-    /// Show the story's step with this index, and start playback if `should_play` is set.
+    /// Follow this exchange of Merkle trees.
+    FollowExchange(RequestId),
+    /// Show the story's summary, after its last step, which has this index.
+    ShowSummary(usize),
+    /// Show the story's step with this index.
     ShowStoryStep {
         index: usize,
-        should_play: bool,
         /// Whether the step comes after the one that was shown.
         is_ahead: bool,
     },
@@ -62,6 +65,8 @@ pub(crate) enum FollowUp {
 pub(crate) struct Seek {
     goal: Goal,
     follow_up: FollowUp,
+    /// Whether time runs once the goal is reached.
+    pub(super) then_play: bool,
     /// The timeline from before a forward search. It is restored if nothing is found, so that a failed search does not
     /// extend the run.
     saved_timeline: Option<Timeline>,
@@ -72,10 +77,6 @@ pub(crate) struct Seek {
 }
 
 impl Seek {
-    pub(super) const fn plays_on_arrival(&self) -> bool {
-        matches!(self.follow_up, FollowUp::ShowStoryStep { should_play: true, .. })
-    }
-
     /// Abandons an unfinished seek. A forward search returns to where it began.
     pub(super) fn abandon(self, timeline: &mut Timeline) {
         if let Some(saved_timeline) = self.saved_timeline {
@@ -125,11 +126,19 @@ impl Session {
         self.seek(goal, follow_up);
     }
 
-    /// Starts a seek, and stops any playback, skip or other seek. The replay of a link is completed first.
+    /// Starts a seek, and stops any playback, skip or other seek. Whatever needs its end belongs in `follow_up`.
     pub(crate) fn seek(&mut self, goal: Goal, follow_up: FollowUp) {
-        if self.is_replaying_link() {
-            self.catch_up();
-        }
+        self.seek_for_ms(goal, follow_up, SEEK_BUDGET_MS);
+    }
+
+    /// Goes to a moment without a seek's slices. Only a script may jump, whose whole run has just been simulated in one go:
+    /// a lesson's, or a typed example's.
+    pub(crate) fn jump_in_script(&mut self, to: Instant, follow_up: FollowUp) {
+        self.seek_for_ms(Goal::Moment(to), follow_up, f64::INFINITY);
+    }
+
+    fn seek_for_ms(&mut self, goal: Goal, follow_up: FollowUp, budget_ms: f64) {
+        self.complete_replay();
         self.set_playback(Playback::Paused);
         self.guide.handle(Event::Seek);
         self.reached_mark = None;
@@ -137,28 +146,25 @@ impl Session {
         self.set_playback(Playback::Seeking(Box::new(Seek {
             goal,
             follow_up,
+            then_play: false,
             saved_timeline: matches!(goal, Goal::NextLandmark(..))
                 .then(|| self.run.timeline.clone()),
             scout: None,
             has_failed: false,
         })));
-        self.continue_seek(&self.deadline(SEEK_BUDGET_MS));
+        self.continue_seek(&self.deadline(budget_ms));
     }
 
-    /// Completes the seek immediately, if there is one. Call this before reading or changing the run.
-    pub(crate) fn complete_seek(&mut self) {
-        self.continue_seek(&self.deadline(f64::INFINITY));
-    }
-
-    pub(super) fn continue_seek(&mut self, deadline: &Deadline) {
+    pub(crate) fn continue_seek(&mut self, deadline: &Deadline) {
         let Playback::Seeking(seek) = &mut self.playback else { return };
         if !deadline.repeat_until(&mut || seek.run_slice(&mut self.run.timeline)) {
             return;
         }
-        let Seek { follow_up, has_failed, .. } = **seek;
+        let Seek { follow_up, has_failed, then_play, .. } = **seek;
         self.set_playback(Playback::Paused);
         self.record_change(Change::Seek);
         self.arrive(follow_up);
+        self.set_playing(then_play);
         if has_failed {
             self.notify_no_effect(text!(
                 "None was found in this run so far, so the time is unchanged."
@@ -180,12 +186,16 @@ impl Session {
             FollowUp::Select(request) => _ = self.select_operation(request),
             FollowUp::FollowOwnRequests(earlier_latest) => self.follow_own_requests(earlier_latest),
             FollowUp::Explain(request) => self.post(Message::Explain(request)),
-            FollowUp::ShowStoryStep { index, should_play, is_ahead } => {
+            FollowUp::FollowExchange(exchange) => self.follow_exchange(exchange),
+            FollowUp::ShowSummary(index) => {
+                self.show_story_step(index);
+                self.guide.show_summary();
+            }
+            FollowUp::ShowStoryStep { index, is_ahead } => {
                 self.show_story_step(index);
                 if is_ahead {
                     self.begin_step_motion(index);
                 }
-                self.set_playing(should_play);
             }
         }
     }

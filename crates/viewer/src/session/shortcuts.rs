@@ -64,7 +64,6 @@ impl Session {
     }
 
     fn heal_by_key(&mut self) {
-        self.complete_seek();
         if self.are_links_healthy() {
             let text = text!("No link is cut, clogged, slow or lossy.");
             self.notify_while(Notice::info(text), Cause::HealthyLinks);

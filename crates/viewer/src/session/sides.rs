@@ -85,7 +85,6 @@ impl Session {
     }
 
     pub(super) fn partition_selected_or_default(&mut self) {
-        self.complete_seek();
         let frame = self.lab().frame(&self.selection.focus());
         if let Some(command) = self.partition_command(&frame, &Topology::of(self.lab(), &frame)) {
             _ = self.execute_user_command(command);
@@ -112,7 +111,6 @@ impl Session {
 
     /// Advances the run until every node suspects the nodes that it cannot reach.
     pub(super) fn skip_to_suspicion(&mut self) {
-        self.catch_up();
         self.end_skip();
         self.suspend_guide();
         // Keep the selected key. Otherwise the selection would follow the workload to another key during the skip.

@@ -115,7 +115,11 @@ impl Session {
     /// Moves towards the guide's last step, or the tour's step with this number, and returns whether that is reached. Call it
     /// again until it is.
     pub(crate) fn approach_step(&mut self, max_tour_steps: usize) -> bool {
-        if self.guide.is_preparing() || self.chunks.is_any_requested() || self.is_replaying() {
+        if self.guide.is_preparing()
+            || self.chunks.is_any_requested()
+            || self.is_replaying()
+            || self.is_seeking()
+        {
             return false;
         }
         if self.guide.tour_part().is_some() {
@@ -141,7 +145,6 @@ impl Session {
 
     /// Performs an offered action. If it is the guide's next step, the guide advances, and one Undo takes the step back.
     pub(super) fn take_offer(&mut self, offer: Offer) {
-        self.complete_seek();
         let Some(step) = self.guide.step_after(offer, &self.run.timeline) else {
             return self.perform_offer(offer);
         };

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::story::{Picture, RingDetail, TimedStep};
-use ringside_lab::{ClientId, Duration, RequestId};
+use ringside_lab::{ClientId, Duration, Instant, RequestId};
 
 use super::{FollowUp, Goal, Playback, Session};
 use crate::guide::{Phase, PreparedStory, StoryState};
@@ -34,7 +34,6 @@ impl Session {
     /// Ends the story like `end_story`, and also stops time. The run stays where it is, and the selection goes back to
     /// following the run's latest operations.
     pub(crate) fn close_story(&mut self) {
-        self.complete_seek();
         self.end_story();
         self.set_playback(Playback::Paused);
         self.selection.is_following = true;
@@ -44,19 +43,36 @@ impl Session {
 
     /// Seeks to a step of the story, and shows the step on arrival.
     pub(crate) fn seek_story_step(&mut self, index: usize, should_play: bool) {
+        let Some((at, follow_up)) = self.leave_for_story_step(index) else { return };
+        self.seek(Goal::Moment(at), follow_up);
+        self.set_playing(should_play);
+    }
+
+    /// Like [`Self::seek_story_step`], for a story that has just been prepared in one go.
+    pub(crate) fn jump_to_story_step(&mut self, index: usize) {
+        let Some((at, follow_up)) = self.leave_for_story_step(index) else { return };
+        self.jump_in_script(at, follow_up);
+    }
+
+    /// Seeks to the story's last step, which has this index, and shows the summary on arrival.
+    pub(crate) fn seek_story_summary(&mut self, index: usize) {
+        let Some((at, _)) = self.leave_for_story_step(index) else { return };
+        self.seek(Goal::Moment(at), FollowUp::ShowSummary(index));
+    }
+
+    /// Tells the guide where the run is going, and returns the step's moment with the action that shows the step.
+    fn leave_for_story_step(&mut self, index: usize) -> Option<(Instant, FollowUp)> {
         let shown_index = self.guide.story().and_then(StoryState::step_index);
         let is_ahead = shown_index.map_or(index == 0, |shown| shown < index);
-        let Some(at) = self.guide.skip_to_step(index) else { return };
+        let at = self.guide.skip_to_step(index)?;
         self.pacing.forget_progress();
-        self.seek(Goal::Moment(at), FollowUp::ShowStoryStep { index, should_play, is_ahead });
+        Some((at, FollowUp::ShowStoryStep { index, is_ahead }))
     }
 
     /// Shows a step: its caption, its view, its key and its operation.
     pub(super) fn show_story_step(&mut self, index: usize) {
-        let prepared_story = self
-            .guide
-            .show_step(index)
-            .expect("a seek to a step is completed before its story ends");
+        let prepared_story =
+            self.guide.show_step(index).expect("a seek to a step is abandoned when its story ends");
         let timed_step = &prepared_story.timed_story.steps[index];
         let step_operation =
             timed_step.request.and_then(|request| Some((request, self.run.key_of(request)?)));
@@ -101,10 +117,12 @@ impl Session {
         } else if self.run.has_begun() {
             return self.mark_details_of(&steps[index]);
         }
-        self.seek_story_step(index, false);
         if phase == Some(Phase::Summary) {
-            self.complete_seek();
-            self.guide.show_summary();
+            self.seek_story_summary(index);
+        } else if self.guide.lesson().is_some() {
+            self.jump_to_story_step(index);
+        } else {
+            self.seek_story_step(index, false);
         }
     }
 

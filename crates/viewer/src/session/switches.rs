@@ -20,7 +20,6 @@ const SETTLING: Duration = Duration::from_ms(500);
 
 impl Session {
     pub(super) fn switch_mechanism(&mut self, mechanism: Mechanism, on: bool) {
-        self.complete_seek();
         let before = self.lab().cluster().settings().clone();
         if self.execute_user_command(self.switch_command(mechanism, on)).is_ok() {
             self.report_switches(&before, Some(mechanism));

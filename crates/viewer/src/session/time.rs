@@ -77,7 +77,6 @@ impl Session {
             return;
         }
         let then_play = self.is_playing();
-        self.complete_seek();
         self.record_action(EntryKind::Run);
         self.pause_for_user();
         self.guide.handle(Event::Measurement);
@@ -177,7 +176,6 @@ impl Session {
 
     /// Seeks to the next or the previous mark, and selects its operation.
     pub(super) fn seek_adjacent_mark(&mut self, forward: bool) {
-        self.complete_seek();
         let timeline = &self.run.timeline;
         let shows_alerts = self.shows_alerts();
         let is_shown = |kind| shows_alerts || kind != MarkKind::Alert;
@@ -224,7 +222,6 @@ impl Session {
         if index == self.run.branches.shown() || index >= self.run.branches.names().len() {
             return;
         }
-        self.catch_up();
         self.record_action(EntryKind::Run);
         self.pause_for_user();
         self.show_branches(&SavedBranches { shown: index, ..self.saved_state().branches });

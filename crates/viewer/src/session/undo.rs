@@ -6,7 +6,7 @@ use ringside_lab::{Command, Lab, Operation};
 use ringside_language::text;
 
 use super::branches::SavedBranches;
-use super::undo_stack::{Entry, EntryKind, SavedState};
+use super::undo_stack::{Entry, EntryKind, SavedState, UndoEntry};
 use super::{Change, Playback, Run, Session};
 use crate::guide::Event;
 use crate::message::{Direction, LectureMessage, PuzzleMessage, RunMessage};
@@ -23,6 +23,7 @@ impl Session {
             scenario: self.run.scenario.clone(),
             origin: self.run.origin,
             has_actions: self.run.has_actions,
+            stands_in_for: self.run.stands_in_for.clone(),
             branches: self.run.branches.save(&self.run.timeline, replay),
             view: ViewParams {
                 lecture: self.lecture.clone(),
@@ -34,9 +35,9 @@ impl Session {
         }
     }
 
-    /// Like [`Self::saved_state`], but first ends a seek or a measurement, because the user is about to leave.
+    /// Like [`Self::saved_state`], but first ends a measurement, because the user is about to leave.
     pub(crate) fn leave_state(&mut self) -> SavedState {
-        self.complete_seek();
+        self.assert_no_seek();
         if matches!(self.playback, Playback::Measuring(_)) {
             self.set_playback(Playback::Paused);
         }
@@ -86,11 +87,42 @@ impl Session {
                 self.run.has_actions = state.has_actions;
             }
             Some(entry) if entry.state.run_id == self.run.id => {
+                let key = self.key_of_changed_request(&entry.state, direction);
                 let state = self.pass_entry(direction);
                 self.return_to(&state);
+                self.show_subject_of_change(&state, key);
             }
             Some(_) => self.post(RunMessage::Undo(direction)),
         }
+    }
+
+    /// Returns the key of the request that Undo takes back or Redo makes again, on the way to a state of the shown run.
+    fn key_of_changed_request(&self, goal: &SavedState, direction: Direction) -> Option<String> {
+        let present = self.saved_state();
+        let [present, goal] = [&present, goal].map(|state| &state.branches.shown().commands);
+        let (before, after) =
+            if direction == Direction::Undo { (goal, present) } else { (present, goal) };
+        let shared_count =
+            before.iter().zip(after.iter()).take_while(|(one, other)| one == other).count();
+        let request =
+            after[shared_count..].iter().rev().find_map(|(_, command)| command.request())?;
+        Some(request.key.to_owned())
+    }
+
+    /// Shows what Undo or Redo has changed: the key of its request, or else what was selected in the restored state.
+    fn show_subject_of_change(&mut self, state: &SavedState, key_of_request: Option<String>) {
+        // A guide has restored the selection of its step.
+        if self.guide.place().is_some_and(|place| !place.is_away) {
+            return;
+        }
+        let view = &state.view;
+        let is_as_saved = key_of_request.is_none() || key_of_request == view.key;
+        if let Some(key) = key_of_request.or_else(|| view.key.clone()) {
+            self.selection.set_key(key);
+        }
+        self.selection.operation = view.operation.filter(|_| is_as_saved);
+        self.selection.dismissed = view.dismissed.filter(|_| is_as_saved);
+        self.selection.is_following = view.is_following && is_as_saved;
     }
 
     /// Moves past the nearest entry, and returns its state for the caller to restore.
@@ -111,10 +143,7 @@ impl Session {
 
     /// Moves back to the latest state that `is_goal` accepts, and returns it for the caller to restore. If changes of the
     /// lecture lie on the way, they stay, and the present state becomes an entry.
-    pub(crate) fn pass_entries_to(
-        &mut self,
-        is_goal: &dyn Fn(&SavedState) -> bool,
-    ) -> Option<SavedState> {
+    fn pass_entries_to(&mut self, is_goal: &dyn Fn(&SavedState) -> bool) -> Option<SavedState> {
         let entries = || self.undo.entries(Direction::Undo);
         let (index, goal) = entries().enumerate().find(|(_, entry)| is_goal(&entry.state))?;
         let goal =
@@ -175,7 +204,7 @@ impl Session {
             self.record_action(EntryKind::Run);
             first_attempt = self.lab().commands().last().map(|(_, command)| command.clone());
             self.return_to(&before);
-            self.catch_up();
+            self.complete_replay();
         }
         let quorum = self.lab().cluster().quorum();
         if let Some(command) = first_attempt
@@ -191,7 +220,6 @@ impl Session {
 
     /// Brings back the run, the form and the guide of a saved state of the shown run. Time stops.
     pub(crate) fn return_to(&mut self, state: &SavedState) {
-        self.complete_seek();
         self.suspend_guide();
         self.show_branches(&state.branches);
         self.run.has_actions = state.has_actions;
@@ -247,8 +275,9 @@ impl Session {
             run
         });
         run.has_actions = state.has_actions;
+        run.stands_in_for.clone_from(&state.stands_in_for);
         let replay = run.branches.restore(&state.branches, &mut run.timeline);
-        self.replace_run(run, replay);
+        self.replace_run(run, replay, UndoEntry::Omit);
         self.run.id = state.run_id;
     }
 }

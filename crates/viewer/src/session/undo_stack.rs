@@ -8,8 +8,8 @@ use std::rc::Rc;
 use ringside_lab::Scenario;
 use ringside_teaching::lecture::Lecture;
 
-use super::Run;
 use super::branches::SavedBranches;
+use super::{OwnRun, Run};
 use crate::message::{Direction, LectureChange};
 use crate::state::history::Origin;
 use crate::state::request_form::Form;
@@ -25,6 +25,7 @@ pub(crate) struct SavedState {
     pub(crate) scenario: Rc<Scenario>,
     pub(crate) origin: Origin,
     pub(crate) has_actions: bool,
+    pub(crate) stands_in_for: Option<OwnRun>,
     pub(crate) branches: SavedBranches,
     /// The view, with the place in the guide and in the lecture.
     pub(crate) view: ViewParams,
@@ -46,6 +47,15 @@ pub(crate) enum EntryKind {
     Coordinator,
     /// A change of the open lecture. It holds the lecture as it is in the entry's state.
     Lecture(Rc<Lecture>, Discriminant<LectureChange>),
+}
+
+/// Whether the action that replaces a run makes an entry.
+#[derive(Clone, Copy)]
+pub(crate) enum UndoEntry {
+    /// Undo leads back to the replaced run.
+    Record,
+    /// Nothing is lost, or the caller keeps the replaced run itself.
+    Omit,
 }
 
 #[derive(Default)]
@@ -75,20 +85,29 @@ impl Entry {
 }
 
 impl UndoStack {
+    /// Creates an empty stack. The ids of its runs count from the wall-clock time, so that they differ from all ids that this
+    /// tab has used before.
+    pub(super) fn new(started_ms: u64) -> Self {
+        Self { last_run_id: started_ms, ..Self::default() }
+    }
+
     /// Notes that the user has begun another action.
     pub(crate) const fn begin_action(&mut self) {
         self.is_entry_due = true;
-    }
-
-    /// Lets the present action make no entry, because it loses nothing.
-    pub(crate) const fn skip_entry(&mut self) {
-        self.is_entry_due = false;
     }
 
     /// Adds the state before the present action, unless that action has its entry.
     pub(crate) fn record(&mut self, state: SavedState, kind: EntryKind) {
         if self.is_entry_due {
             self.push(Entry { state, kind });
+        }
+    }
+
+    /// Decides the present action's entry, because the action replaces the run of this state.
+    pub(super) fn record_replaced(&mut self, state: SavedState, entry: UndoEntry) {
+        match entry {
+            UndoEntry::Record => self.record(state, EntryKind::Run),
+            UndoEntry::Omit => self.is_entry_due = false,
         }
     }
 

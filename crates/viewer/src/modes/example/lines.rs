@@ -24,7 +24,7 @@ use super::{ExampleFrame, LineAnswer, OpenQuestions};
 use crate::environment::Deadline;
 use crate::format;
 use crate::model::Snapshot;
-use crate::session::{FollowUp, Goal, Session};
+use crate::session::{FollowUp, Session};
 use crate::state::place;
 use crate::state::step_row::{NextStep, StepRow};
 use crate::state::view::ViewKind;
@@ -142,7 +142,7 @@ impl LinePlayer {
         let moment = self.current_step().map_or(self.setup_end, |step| {
             if self.is_hidden(step.start) { just_before(step) } else { step.end }
         });
-        seek(session, moment);
+        session.jump_in_script(moment, FollowUp::DoNothing);
         self.update_selection(session, line);
     }
 
@@ -331,7 +331,8 @@ impl LinePlayer {
 
     fn play_step(&mut self, session: &mut Session, step: &ExampleStep) {
         let is_animated = !session.has_reduced_motion();
-        seek(session, if is_animated { step.start } else { step.end });
+        session
+            .jump_in_script(if is_animated { step.start } else { step.end }, FollowUp::DoNothing);
         self.update_selection(session, step.line);
         self.stop_at = Some(step.end);
         self.last_frame_ms = None;
@@ -584,10 +585,4 @@ fn guessing_detail(answer: &Answer, frame: &ExampleFrame, line: u32) -> String {
     } else {
         text!("Guess first, and then show the answer.").to_owned()
     }
-}
-
-/// Jumps to `moment` at once, without showing a summary of what has changed.
-fn seek(session: &mut Session, moment: Instant) {
-    session.seek(Goal::Moment(moment), FollowUp::DoNothing);
-    session.complete_seek();
 }

@@ -50,7 +50,7 @@ use crate::model::{Feature, Snapshot};
 use crate::runs::navigation::open_with_undo;
 use crate::runs::navigation::sharing::copy_fragment;
 use crate::runs::url::puzzle_fragment;
-use crate::session::{EntryKind, Run, Session};
+use crate::session::{EntryKind, Run, Session, UndoEntry};
 use crate::state::history::Origin;
 use crate::state::layout::SidePanel;
 use crate::state::notice::Notice;
@@ -348,8 +348,7 @@ fn replace_run(session: &mut Session, scenario: Scenario) {
     let Ok(lab) = Lab::open(scenario) else {
         unreachable!("an example's scenario was validated when it was compiled")
     };
-    session.undo.skip_entry();
-    session.replace_run(Run::new(lab, Origin::Own), None);
+    session.replace_run(Run::new(lab, Origin::Own), None, UndoEntry::Omit);
 }
 
 impl Feature for Editor {

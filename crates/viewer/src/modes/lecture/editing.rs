@@ -48,12 +48,11 @@ impl OpenLecture {
             .as_ref()
             .map(|_| text!("Your example is added as a part, with all its lines.").to_owned());
         let change = typed_example.map_or(change, LectureChange::AddReadyPart);
+        // This entry also leads back to a run that the change replaces.
         let entry = Entry {
             state: session.leave_state(),
             kind: EntryKind::Lecture(self.lecture.clone(), discriminant(&change)),
         };
-        // That entry also leads back to a run that the change replaces.
-        session.undo.skip_entry();
         let has_entry = continues_typing(session, &change);
         let opens_stop = match change {
             LectureChange::AddReadyPart(_)
@@ -151,7 +150,7 @@ impl OpenLecture {
             LectureChange::Accept => {
                 if let (Shown::Step(run), Some(step)) = (&self.shown, draft.step()) {
                     run.open(session);
-                    session.catch_up();
+                    session.complete_replay();
                     step.digest = session.lab().digest().to_string();
                 }
             }
@@ -214,7 +213,7 @@ impl OpenLecture {
                 text!("a step needs a run on the screen. Use “Add a ready part” for this one")
             }));
         }
-        session.catch_up();
+        session.complete_replay();
         if session.is_playing() && !session.lab().workload().on && session.guide.example().is_none()
         {
             session.skip_ahead();

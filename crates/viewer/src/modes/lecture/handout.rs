@@ -69,7 +69,6 @@ impl Handout {
             let url = self.link_to(&part.address).filter(|_| part.is_ready());
             self.parts.push(HandoutPart { title: part.title.clone(), url, entries: Vec::new() });
         }
-        session.undo.skip_entry();
         open.select(session, self.stop);
         if self.has_pictures(open) {
             open.go_to(session, self.stop);
@@ -186,7 +185,6 @@ impl Handout {
             && self.has_pictures(open)
             && session.step_action(true).is_within()
         {
-            session.undo.skip_entry();
             session.end_motion();
             ready.press_remote_key(session, true);
             return None;
@@ -203,7 +201,6 @@ impl Handout {
 
     /// Returns to where the user was.
     pub(super) fn end(self, session: &mut Session) {
-        session.undo.skip_entry();
         session.lecture.clone_from(&self.left.view.lecture);
         restore_state(session, &self.left);
         session.layout = self.left_layout;

@@ -233,7 +233,6 @@ impl OpenLecture {
             let left = session.leave_state();
             session.undo.record(left, EntryKind::Run);
         }
-        session.undo.skip_entry();
         has_own_actions
     }
 

@@ -93,7 +93,6 @@ impl OpenLecture {
                     && !session.has_reduced_motion()
                     && !session.is_replaying() =>
             {
-                session.undo.skip_entry();
                 if !from.is_reached(session) {
                     from.open(session);
                 }

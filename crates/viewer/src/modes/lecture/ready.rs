@@ -265,7 +265,6 @@ impl ReadyRun {
 
     pub(super) fn press_remote_key(&self, session: &mut Session, forward: bool) {
         if !self.is_awaited && !self.is_going_to_end && session.guide.awaited_step().is_none() {
-            session.catch_up();
             session.press_remote_key(forward);
         }
     }

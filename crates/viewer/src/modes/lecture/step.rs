@@ -7,7 +7,7 @@ use ringside_teaching::lecture::LectureStep;
 
 use crate::runs::navigation::links::{FragmentError, Link};
 use crate::runs::navigation::return_to_view;
-use crate::session::{Run, SavedBranch, Session};
+use crate::session::{Run, SavedBranch, Session, UndoEntry};
 use crate::state::history::Origin;
 use crate::state::timeline_position::RunName;
 use crate::state::view_params::{Position, ViewParams};
@@ -127,7 +127,6 @@ impl StepRun {
 
     /// Like [`Self::open`], but continues from a run that was `left` earlier, if that has more in common with the step.
     pub(super) fn open_from(&self, session: &mut Session, left: Option<&Timeline>) {
-        session.complete_seek();
         let mut run = Run::new(self.start.lab().clone(), Origin::Link);
         let known = left.into_iter().chain([&session.run.timeline]);
         let known = known.filter(|timeline| self.has_scenario(timeline.lab().scenario()));
@@ -141,7 +140,7 @@ impl StepRun {
         let branch =
             SavedBranch { name: RunName::FIRST, commands, furthest: position.at, position };
         let replay = branch.restore(&mut run.timeline);
-        session.replace_run(run, replay);
+        session.replace_run(run, replay, UndoEntry::Omit);
         forget_choices(session);
         return_to_view(session, self.view.clone());
     }
@@ -151,7 +150,6 @@ impl StepRun {
         session.set_playing(false);
         session.process_due_events();
         if !self.is_reached(session) {
-            session.undo.skip_entry();
             return self.open(session);
         }
         if let Some(key) = self.view.key.clone().filter(|key| *key != session.selection.key) {

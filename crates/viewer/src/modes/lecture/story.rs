@@ -5,8 +5,8 @@ use ringside_language::{text, translated};
 use ringside_teaching::lecture::{LectureStep, MAX_WORDS};
 
 use super::step::record;
-use crate::guide::{StoryPosition, StoryState};
-use crate::runs::navigation::stories::{continue_preparing_story, go_to_story_position};
+use crate::guide::StoryState;
+use crate::runs::navigation::stories::continue_preparing_story;
 use crate::session::Session;
 
 /// Goes through the story that has just been opened, and records each step with its caption. Its rules become a slide.
@@ -17,9 +17,7 @@ pub(super) fn record_steps(session: &mut Session) -> Result<Vec<LectureStep>, Li
     };
     let mut steps = Vec::new();
     for (index, timed) in prepared.timed_story.steps.iter().enumerate() {
-        session.complete_seek();
-        go_to_story_position(session, StoryPosition::Step(index), false);
-        session.complete_seek();
+        session.jump_to_story_step(index);
         for words in in_pieces(translated(&timed.definition.caption)) {
             let mut step = record(session)?;
             step.words = words;

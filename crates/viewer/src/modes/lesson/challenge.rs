@@ -129,7 +129,6 @@ impl Lessons {
 
     /// Runs the challenge to its end, and grades it there.
     pub(super) fn grade_challenge(&mut self, session: &mut Session, after_grading: AfterGrading) {
-        session.complete_seek();
         self.forget_grade();
         if !session.guide.is_in_challenge() {
             return;

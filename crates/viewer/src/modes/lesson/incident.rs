@@ -89,16 +89,12 @@ impl IncidentReplays {
     }
 }
 
-/// Returns the word under which the tab stores the diagnoses of the shown run.
-fn name_of_run(session: &Session) -> String {
-    format!("{}.{}", session.url_state.entry.run_id, session.run.id)
-}
-
 fn store_guesses(session: &mut Session, guesses: &[(Instant, Guess)]) {
     let word = |(at, guess): &(Instant, Guess)| format!("{}~{}", at.as_us(), guess.encode());
     let words = guesses.iter().map(word).collect::<Vec<_>>().join(" ");
     let storage = &session.environment.storage;
-    let stored = storage.with_line(StorageKey::Diagnoses, &name_of_run(session), Some(&words));
+    let stored =
+        storage.with_line(StorageKey::Diagnoses, &session.run.id.to_string(), Some(&words));
     session.save_in_browser(StorageKey::Diagnoses, &stored);
 }
 
@@ -107,7 +103,8 @@ fn stored_guesses(session: &Session) -> Vec<(Instant, Guess)> {
         let (at_us, guess) = word.split_once('~')?;
         Some((Instant::from_us(at_us.parse().ok()?), Guess::decode(guess)?))
     };
-    let words = session.environment.storage.line(StorageKey::Diagnoses, &name_of_run(session));
+    let words =
+        session.environment.storage.line(StorageKey::Diagnoses, &session.run.id.to_string());
     words.unwrap_or_default().split(' ').filter_map(read).collect()
 }
 

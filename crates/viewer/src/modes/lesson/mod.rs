@@ -50,7 +50,7 @@ use crate::model::{Feature, Snapshot};
 use crate::runs::files::refuse_file;
 use crate::runs::navigation::stories::tell_story;
 use crate::runs::navigation::{RunMessage, open_scenario, open_with_undo};
-use crate::session::{Change, Run, Session};
+use crate::session::{Change, Run, Session, UndoEntry};
 use crate::state::history::Origin;
 use crate::state::lecture::LectureMode;
 use crate::state::lesson::{LessonPosition, Section};
@@ -214,7 +214,7 @@ impl Lessons {
             _ => lesson.runs[run_index].scenario(&lesson.text),
         };
         let Ok(lab) = scenario.and_then(Lab::open) else { return };
-        session.replace_run(Run::new(lab, Origin::Own), None);
+        session.replace_run(Run::new(lab, Origin::Own), None, UndoEntry::Record);
         session.show_panel(None);
         session.guide.set_lesson(Some(position.clone()));
         if let Some(challenge) = challenge {

@@ -119,7 +119,9 @@ impl Quiz {
                 StoryPosition::Step(step.min(step_count - 1)),
                 should_play,
             );
-            session.complete_seek();
+        }
+        if session.is_seeking() {
+            return;
         }
         let open_before = self.progress.open_question();
         let stage_before = self.progress.stage;

@@ -9,7 +9,7 @@ use super::Lessons;
 use super::quiz::Quiz;
 use crate::guide::StoryState;
 use crate::runs::navigation::stories::{continue_preparing_story, resume_story};
-use crate::session::{Run, Session};
+use crate::session::{Run, Session, UndoEntry};
 use crate::state::history::Origin;
 use crate::state::lesson::{LessonPosition, Section};
 use crate::state::place::Place;
@@ -34,7 +34,6 @@ impl Lessons {
         }
         resume_story(session);
         continue_preparing_story(session, &session.deadline(f64::INFINITY));
-        session.complete_seek();
         let has_questions = matches!(position.section, Section::Run(_) | Section::Demo(_));
         self.quiz =
             has_questions.then(|| Quiz::resume(session, position.clone(), &run, &lesson.text));
@@ -67,7 +66,7 @@ fn adopt_scenario(session: &mut Session, lesson: &Lesson, run: &LessonRun) -> bo
     else {
         return false;
     };
-    session.replace_run(Run::new(lab, Origin::Own), None);
+    session.replace_run(Run::new(lab, Origin::Own), None, UndoEntry::Record);
     session.go_to_place(Place { is_away: false, ..place });
     true
 }

@@ -15,7 +15,7 @@ use crate::modes::course::change_course_progress;
 use crate::runs::navigation::stories::{
     continue_preparing_story, go_to_story_position, tell_story,
 };
-use crate::session::{Run, Session};
+use crate::session::{Run, Session, UndoEntry};
 use crate::state::history::Origin;
 use crate::state::lesson::Section;
 
@@ -75,7 +75,7 @@ impl Lessons {
             Ok(lab) => lab,
             Err(error) => return session.refuse(error.to_string()),
         };
-        session.replace_run(Run::new(lab, Origin::Own), None);
+        session.replace_run(Run::new(lab, Origin::Own), None, UndoEntry::Record);
         session.guide.set_lesson(Some(quiz.position.clone()));
         tell_story_from(session, question.step_index());
     }
@@ -89,8 +89,7 @@ impl Lessons {
         lesson: &Lesson,
         index: usize,
     ) -> Option<usize> {
-        // Finish any seek first. The seek may end at a story step with a question, which must not be skipped.
-        session.complete_seek();
+        // The last seek may have ended at a step with a question, which must not be skipped.
         self.update(session);
         let quiz = self.quiz.as_mut()?;
         let run = &lesson.runs[index];
@@ -246,6 +245,5 @@ pub(super) fn tell_story_from(session: &mut Session, step: usize) {
     tell_story(session);
     continue_preparing_story(session, &session.deadline(f64::INFINITY));
     let last = session.guide.story().map_or(0, StoryState::step_count).saturating_sub(1);
-    go_to_story_position(session, StoryPosition::Step(step.min(last)), false);
-    session.complete_seek();
+    session.jump_to_story_step(step.min(last));
 }

@@ -30,7 +30,6 @@ pub(super) fn play_to_next_step(session: &mut Session) {
     } else {
         go_to_story_position(session, StoryPosition::Step(shown + 1), false);
     }
-    session.complete_seek();
 }
 
 /// Shows the script's latest request, and on the way to a step already the key of that step.

@@ -201,7 +201,6 @@ impl Puzzles {
     }
 
     fn show_me(&mut self, session: &mut Session, question: Question) {
-        session.complete_seek();
         self.covers_challenge = session.guide.is_in_challenge();
         let key = session.guide.challenge().and_then(|challenge| challenge.look.key.as_deref());
         let setup = ModelSetup::of_run(session.lab()).map(|setup| match key {

@@ -92,8 +92,6 @@ impl Default for Find {
 impl Find {
     /// Starts a search that runs the current scenario, including the user's commands, with many different seeds.
     fn start(&mut self, session: &mut Session) {
-        // Finish any seek that is still in progress, so that the link describes the whole run.
-        session.complete_seek();
         self.state.phase = match session.run.timeline.link() {
             Ok(link) => {
                 let (condition, _) = self.state.condition_and_can_limit(&session.selection.key);

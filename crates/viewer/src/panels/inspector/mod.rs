@@ -65,7 +65,6 @@ impl Feature for Inspector {
 
 /// Lets a node leave or removes it. Only gossip spreads that news, so gossip is switched on first.
 fn depart(session: &mut Session, Departure(command): Departure) {
-    session.complete_seek();
     let before = session.lab().cluster().settings().clone();
     if before.gossip.on || session.guide.is_in_challenge() {
         _ = session.execute_user_command(command);

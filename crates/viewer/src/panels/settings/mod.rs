@@ -79,7 +79,6 @@ impl Settings {
     }
 
     fn set(&mut self, session: &mut Session, control: Control, text: &str) -> Result<(), Problem> {
-        session.catch_up();
         let scenario = present_scenario(session.lab());
         let fields = self.groups(session, &scenario).into_iter().flat_map(|group| group.fields);
         let edit = fields
@@ -120,7 +119,6 @@ impl Settings {
         else {
             return;
         };
-        session.catch_up();
         if session.execute_user_command(Command::Legs(Some(legs.clone()))).is_ok()
             && !session.guide.is_in_challenge()
         {

@@ -7,7 +7,7 @@ use super::links::{Link, show_linked_view};
 use super::switch_run;
 use crate::effect::{Effect, HistoryEffect};
 use crate::runs::url::{fragment, push_url, save_url};
-use crate::session::{Run, Session};
+use crate::session::{Run, Session, UndoEntry};
 use crate::state::emphasis::Emphasis;
 use crate::state::history::Origin;
 use crate::state::lecture::LecturePlace;
@@ -15,7 +15,6 @@ use crate::state::view_params::ViewParams;
 
 /// Gives a lecture a new entry, whose address then stays as it is.
 pub(crate) fn enter_lecture(session: &mut Session, place: LecturePlace) {
-    session.complete_seek();
     save_url(session);
     let entry = session.next_history_entry(Origin::Own);
     switch_run(session, Run::for_first_visit(), None, entry);
@@ -28,7 +27,6 @@ pub(crate) fn enter_lecture(session: &mut Session, place: LecturePlace) {
 
 /// Gives the shown run an entry of its own. Back returns to the lecture.
 pub(crate) fn leave_lecture(session: &mut Session) {
-    session.complete_seek();
     save_url(session);
     session.lecture = None;
     session.stop_at = None;
@@ -44,7 +42,7 @@ pub(crate) fn leave_lecture(session: &mut Session) {
 /// Opens a link in the lecture's entry.
 pub(crate) fn open_in_place(session: &mut Session, link: Link) {
     let replay = link.replay();
-    session.replace_run(Run::new(link.lab, link.origin), replay);
+    session.replace_run(Run::new(link.lab, link.origin), replay, UndoEntry::Omit);
     session.reset_form();
     show_linked_view(session, ViewParams { lecture: None, ..link.view }, replay.is_some());
 }
@@ -54,7 +52,7 @@ pub(crate) fn open_blank_run(session: &mut Session) {
     let Ok(lab) = Lab::open_valid(opening::scenario()) else {
         unreachable!("the scenario of a first visit is valid");
     };
-    session.replace_run(Run::new(lab, Origin::Own), None);
+    session.replace_run(Run::new(lab, Origin::Own), None, UndoEntry::Omit);
     session.guide.set_lesson(None);
     session.reset_form();
     session.advance_past_initial_write();

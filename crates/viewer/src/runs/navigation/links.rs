@@ -12,7 +12,7 @@ use super::{
 use crate::effect::{Effect, HistoryEffect};
 use crate::message::{Direction, LessonMessage};
 use crate::runs::tab_copy::{restore_page, restore_run};
-use crate::session::{Replay, Run, Session};
+use crate::session::{Replay, Run, Session, UndoEntry};
 use crate::state::history::{HistoryEntry, Origin};
 use crate::state::language::Language;
 use crate::state::notice::Notice;
@@ -105,8 +105,7 @@ pub(super) fn start(session: &mut Session, fragment: &str) {
     link.view.student = session.environment.watched_student.take().or(link.view.student);
     session.tag_history_entry();
     let replay = link.replay();
-    session.undo.skip_entry();
-    session.replace_run(Run::new(link.lab, origin), replay);
+    session.replace_run(Run::new(link.lab, origin), replay, UndoEntry::Omit);
     restore_page(session);
     show_linked_view(session, link.view, replay.is_some());
     // After a reload, the run comes from the tab's storage, and the URL may be older.

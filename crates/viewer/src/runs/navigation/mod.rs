@@ -25,7 +25,7 @@ use crate::environment::Deadline;
 use crate::format;
 use crate::message::{Direction, FeatureMessage, Message};
 use crate::model::Feature;
-use crate::session::{EntryKind, Playback, Replay, Run, SavedState, Session};
+use crate::session::{EntryKind, Playback, Replay, Run, SavedState, Session, UndoEntry};
 use crate::state::former_run::ClusterSetting;
 use crate::state::history::{HistoryEntry, Origin};
 use crate::state::notice::Notice;
@@ -193,7 +193,6 @@ pub(crate) fn set_slo_limit(
     index: usize,
     limit: f64,
 ) -> Result<(), ScenarioError> {
-    session.complete_seek();
     let mut scenario = (*session.run.scenario).clone();
     scenario.set_slo_limit(index, limit);
     let lab = session.lab().restart_with_scenario(scenario)?;
@@ -349,7 +348,6 @@ pub(crate) fn open_and_tell(session: &mut Session, scenario: Result<Scenario, Li
 /// Reopens the run's scenario, and shows `notice_text` with an Undo button. It does nothing if the run has not
 /// begun.
 fn reopen_scenario(session: &mut Session, notice_text: &str) {
-    session.complete_seek();
     if session.run.has_begun() {
         let Ok(lab) = Lab::open((*session.run.scenario).clone()) else {
             unreachable!("the scenario has been opened before");
@@ -367,7 +365,6 @@ pub(crate) fn open_with_undo(
     origin: Origin,
     should_play: bool,
 ) -> bool {
-    session.complete_seek();
     let notice = (session.run.has_begun() && !session.is_untouched_demo()).then(|| {
         let title = translated(&session.run.scenario.title);
         let at = format::moment(session.run.timeline.now());
@@ -405,9 +402,8 @@ pub(crate) fn open_lab(session: &mut Session, lab: Lab, origin: Origin) {
 
 fn open_run(session: &mut Session, run: Run) {
     if session.lecture.is_some() {
-        return session.replace_run(run, None);
+        return session.replace_run(run, None, UndoEntry::Record);
     }
-    session.complete_seek();
     // Save the current run first, so that its history entry is up to date.
     save_url(session);
     let entry = session.next_history_entry(run.origin);
@@ -426,7 +422,7 @@ fn open_run(session: &mut Session, run: Run) {
 fn switch_run(session: &mut Session, run: Run, replay: Option<Replay>, entry: HistoryEntry) {
     let left = leave_entry(session, entry);
     session.undo.record(left, EntryKind::Run);
-    session.replace_run(run, replay);
+    session.replace_run(run, replay, UndoEntry::Record);
 }
 
 /// Goes on in another history entry, and returns the state in which the present one is left. A lecture belongs to its entry.
@@ -458,9 +454,9 @@ pub(crate) fn return_to_view(session: &mut Session, view: ViewParams) {
 
 /// Plays the opening from its start if the user has neither acted in it nor seen its first answer.
 fn restart_untouched_opening(session: &mut Session) {
-    session.catch_up();
+    session.complete_replay();
     if session.is_untouched_demo() && session.guide.is_before_first_answer(&session.run.timeline) {
-        session.replace_run(Run::for_first_visit(), None);
+        session.replace_run(Run::for_first_visit(), None, UndoEntry::Record);
         session.reset_form();
         session.show_ring_for_opening();
         session.begin_opening();
@@ -470,7 +466,11 @@ fn restart_untouched_opening(session: &mut Session) {
 /// Returns to the user's own run, for which the shown one stands in.
 fn return_to_own_run(session: &mut Session) {
     let own_id = session.run.stands_in_for.as_ref().map(|own| own.id);
-    if let Some(state) = session.pass_entries_to(&|state| Some(state.run_id) == own_id) {
+    let states = session.undo.entries(Direction::Undo).map(|entry| &entry.state);
+    let own_state = states.into_iter().find(|state| Some(state.run_id) == own_id).cloned();
+    if let Some(state) = own_state {
+        let left = session.leave_state();
+        session.undo.record(left, EntryKind::Run);
         return_to_left_run(session, &state, Direction::Undo);
     }
 }

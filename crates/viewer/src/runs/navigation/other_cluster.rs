@@ -30,7 +30,6 @@ pub(crate) fn restart_with(
     session: &mut Session,
     setting: ClusterSetting,
 ) -> Result<(), ScenarioError> {
-    session.catch_up();
     let successor = Successor::of(session.lab());
     let setting = match setting {
         ClusterSetting::Weight(node, weight) => {
@@ -39,7 +38,7 @@ pub(crate) fn restart_with(
         other => other,
     };
     let mut scenario = changed_scenario(session.lab(), &successor, Some(setting));
-    // After any number of other rings, Undo and the first ring lead back to the run that the user has left.
+    // After any number of other rings, the first ring leads back to the run that the user has left.
     let is_ring = matches!(
         setting,
         ClusterSetting::Nodes(_) | ClusterSetting::Tokens(_) | ClusterSetting::Weight(..)
@@ -64,9 +63,6 @@ pub(crate) fn restart_with(
     notice.extend(describe_differences(session.lab(), &lab, &successor));
     let former = FormerRun::new(session.lab(), setting);
 
-    if first.is_some() {
-        session.undo.skip_entry();
-    }
     let own_run = first.or_else(|| {
         let settings = Some(Rc::new(changed_scenario(session.lab(), &successor, None)));
         (is_ring && has_commands).then_some(OwnRun { id: session.run.id, settings })

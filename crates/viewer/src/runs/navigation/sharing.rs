@@ -14,13 +14,11 @@ use crate::state::storage::StorageKey;
 use crate::state::view_params::ViewParams;
 
 pub(super) fn copy_link(session: &mut Session) {
-    session.complete_seek();
     let fragment = shared_fragment(session);
     copy_fragment(session, fragment);
 }
 
 pub(super) fn share_link(session: &mut Session) {
-    session.complete_seek();
     let fragment = shared_fragment(session);
     share_fragment(session, fragment);
 }

@@ -17,7 +17,6 @@ use crate::state::notice::Notice;
 use crate::state::storage::StorageKey;
 
 pub(super) fn handle_story(session: &mut Session, message: StoryMessage) {
-    session.complete_seek();
     match message {
         StoryMessage::Tell => tell_story(session),
         StoryMessage::Next | StoryMessage::Previous => {
@@ -28,11 +27,10 @@ pub(super) fn handle_story(session: &mut Session, message: StoryMessage) {
             }
         }
         StoryMessage::Last => {
-            let step_count = session.guide.story().map_or(0, StoryState::step_count);
-            go_to_story_position(session, StoryPosition::Step(step_count.saturating_sub(1)), false);
+            let last = session.guide.story().map_or(0, StoryState::step_count).saturating_sub(1);
+            go_to_story_position(session, StoryPosition::Step(last), false);
             if session.guide.standalone_story().is_some() {
-                session.complete_seek();
-                go_to_story_position(session, StoryPosition::Summary, false);
+                session.seek_story_summary(last);
             }
         }
         StoryMessage::Close => {

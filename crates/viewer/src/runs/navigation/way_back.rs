@@ -10,7 +10,6 @@ use crate::state::notice::Notice;
 use crate::state::place::{LessonStep, Place, Step, TourStep};
 
 pub(super) fn return_to_guide(session: &mut Session) {
-    session.catch_up();
     let Some(Place { step, is_away: true }) = session.guide.place() else { return };
     match step {
         Step::Tour(step) => return_to_tour(session, step),
@@ -41,7 +40,7 @@ fn return_to_tour(session: &mut Session, step: TourStep) {
     };
     session.record_action(EntryKind::Run);
     session.return_to(&state);
-    session.catch_up();
+    session.complete_replay();
     session.run.timeline.seek(session.run.timeline.furthest());
     // A request that she had selected in the past is not the step's.
     session.selection.operation = None;

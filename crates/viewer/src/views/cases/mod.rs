@@ -44,6 +44,8 @@ struct Visit {
 #[derive(Debug, Default)]
 pub struct Cases {
     visit: Option<Visit>,
+    /// The way back from the column that a seek is on its way to.
+    before_column: Option<WayBack>,
 }
 
 impl WayBack {
@@ -79,12 +81,8 @@ impl Cases {
     }
 
     fn show_column(&mut self, session: &mut Session, column: &Column) {
-        let way_back = self.take_way_back(session);
+        self.before_column = Some(self.take_way_back(session));
         session.seek_column(column);
-        session.complete_seek();
-        if !session.layout.shows_all_keys() {
-            self.begin_visit(session, way_back);
-        }
     }
 
     fn resume(&mut self, session: &Session, params: WayBackParams) {
@@ -138,7 +136,10 @@ impl Cases {
 
     fn share_keys(&mut self, session: &mut Session) {
         self.go_back(session);
-        session.complete_seek();
+        if session.is_seeking() {
+            // The message waits for the end of the way back.
+            return session.post(CaseMessage::ShareKeys);
+        }
         let traffic = shared_keys_traffic(session.lab().workload());
         if session.execute_user_command(Command::Workload(traffic)).is_ok() {
             if session.layout.view() == ViewKind::Versions {
@@ -157,7 +158,6 @@ impl Feature for Cases {
         if session.guide.is_in_incident() {
             return;
         }
-        session.complete_seek();
         let timeline = &session.run.timeline;
         let of_key = |name: &str| Some(Case { key: name.to_owned(), request: None });
         let (case, view) = match &message {
@@ -189,6 +189,11 @@ impl Feature for Cases {
 
     /// Forgets the way back once the user has turned to another key, or has gone back by herself.
     fn update(&mut self, session: &mut Session) {
+        if let Some(way_back) =
+            self.before_column.take().filter(|_| !session.layout.shows_all_keys())
+        {
+            self.begin_visit(session, way_back);
+        }
         let layout = &session.layout;
         self.visit.take_if(|visit| {
             let is_back = visit.is_elsewhere

@@ -138,11 +138,8 @@ impl Feature for Compare {
             .filter(|frame| frame.table.cell(place.choice, place.situation).is_some());
         let Some(frame) = frame.filter(|_| !session.is_read_only()) else { return };
         // From one cell's run to the next, the way back still leads to the user's own run.
-        let watched = watched_from(session).cloned();
-        if watched.is_some() && !session.run.has_actions {
-            session.undo.skip_entry();
-        }
-        let own_run = watched.unwrap_or(OwnRun { id: session.run.id, settings: None });
+        let own_run =
+            watched_from(session).cloned().unwrap_or(OwnRun { id: session.run.id, settings: None });
         if open_scenario(session, frame.table.scenario_of(place), Origin::Own) {
             session.run.stands_in_for = Some(own_run);
             session.layout.choose_chart(Picture::OverTime, ChartChooser::Name);

@@ -333,7 +333,6 @@ impl Feature for Merkle {
     type Message = MerkleMessage;
 
     fn handle(&mut self, session: &mut Session, message: MerkleMessage) {
-        session.complete_seek();
         let (exchange, goal) = match message {
             MerkleMessage::ChooseExchange(exchange) => {
                 self.chosen_range_index = None;
@@ -377,10 +376,7 @@ impl Feature for Merkle {
             ),
             MerkleMessage::WatchAgain(exchange, began) => (exchange, Goal::Moment(began)),
         };
-        let after_seek = FollowUp::DoNothing;
-        session.seek_for_user(goal, after_seek);
-        session.complete_seek();
-        session.follow_exchange(exchange);
+        session.seek_for_user(goal, FollowUp::FollowExchange(exchange));
         session.set_playing(matches!(message, MerkleMessage::WatchAgain(..)));
     }
 

@@ -234,7 +234,6 @@ impl Twins {
     /// Seeks to the next operation whose answers differ. The search runs ahead on clones of both runs. If it finds
     /// nothing, this seeks back to the first operation whose answers differed.
     fn go_to_next_difference(&mut self, session: &mut Session) {
-        session.complete_seek();
         let Some(Comparison { companion: Ok(companion), .. }) = &mut self.comparison else {
             return;
         };

@@ -169,7 +169,6 @@ impl Versions {
         session: &mut Session,
         choose_value: impl FnOnce(&Lineage) -> Option<String>,
     ) {
-        session.complete_seek();
         let lineage = selected_lineage(session);
         let value = choose_value(&lineage);
         let merge = Merge::new(lineage, value);
@@ -220,7 +219,6 @@ impl Feature for Versions {
                 self.start_merge(session, |_| value);
             }
             VersionsMessage::ResumeMerge(value) => {
-                session.catch_up();
                 self.merge = Merge::of_last_request(session, value);
             }
             VersionsMessage::MakeConflict => make_conflict(session),
