@@ -254,6 +254,7 @@ impl Viewer {
         self.rebuild_model();
         self.paint();
         self.request_frame_or_timer();
+        self.handle_waiting_actions();
     }
 
     /// Returns the next effect that the browser has to perform, or `None` if there is none.

@@ -109,7 +109,8 @@ pub struct Position {
 /// The picture and the key from which the user has opened a case: `back=all-keys~colour`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WayBackParams {
-    pub picture: Picture,
+    /// A value of the parameter `lens`.
+    pub lens: String,
     pub key: String,
     /// The moment, as the parameter `back-at` has it in microseconds. Without one, the way back leads to the run's end.
     pub at: Option<Instant>,
@@ -170,9 +171,8 @@ impl ViewParams {
                 "speed" => params.speed = SpeedChoice::parse(&value),
                 Language::PARAMETER => params.language = Language::find(&value),
                 "back" => {
-                    params.way_back = value.split_once(SEPARATOR).and_then(|(name, key)| {
-                        let picture = Picture::find(name, Picture::OverTime)?;
-                        Some(WayBackParams { picture, key: key.to_owned(), at: None })
+                    params.way_back = value.split_once(SEPARATOR).map(|(lens, key)| {
+                        WayBackParams { lens: lens.to_owned(), key: key.to_owned(), at: None }
                     });
                 }
                 "back-at" => {
@@ -286,7 +286,7 @@ impl ViewParams {
             speed,
             self.way_back
                 .as_ref()
-                .map(|back| ("back", format!("{}{SEPARATOR}{}", back.picture.name(), back.key))),
+                .map(|back| ("back", format!("{}{SEPARATOR}{}", back.lens, back.key))),
             self.way_back.as_ref().and_then(|back| Some(("back-at", back.at?.as_us().to_string()))),
             at,
             // The homework follows the name, so that a link that was cut off cannot pass for a shorter name.
@@ -394,7 +394,7 @@ mod tests {
                     merge: key.clone(),
                     pair: Some([NodeId(0), NodeId(12)]),
                     way_back: key.clone().map(|key| WayBackParams {
-                        picture,
+                        lens: picture.name().to_owned(),
                         key,
                         at: Some(Instant::ZERO),
                     }),

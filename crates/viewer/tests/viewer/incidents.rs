@@ -210,3 +210,18 @@ fn the_review_names_the_node_at_which_the_errors_show() {
         &format!("show at {},", row.expect("a coordinator").name),
     );
 }
+
+#[test]
+fn the_diagnoses_survive_a_replay_on_the_ring_and_undo() {
+    let mut tab = Browser::default().open("?lesson=checkout-errors");
+    diagnose(&mut tab, Cause::Clock, A);
+    diagnose(&mut tab, Cause::Network, C);
+    tab.send(LessonMessage::Incident(IncidentMessage::Review));
+    let steps = |tab: &mut Tab| screen(tab).review.expect("the review").steps;
+    let before = steps(&mut tab);
+    assert_eq!(before.len(), 2);
+    tab.send(LessonMessage::Incident(IncidentMessage::ReplayOnRing));
+    tab.wait_ms(500);
+    tab.send(ringside_viewer::Message::Undo);
+    assert_eq!(steps(&mut tab), before);
+}

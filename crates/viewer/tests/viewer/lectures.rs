@@ -6,12 +6,13 @@ use ringside_lab::story::Picture;
 use ringside_lab::{Command, Duration, NodeId};
 use ringside_teaching::course::unit_names;
 use ringside_teaching::lecture::Lecture;
-use ringside_viewer::guide::ShownCaption;
+use ringside_viewer::guide::{ShownCaption, StoryState};
 use ringside_viewer::modes::example::ExampleMessage;
 use ringside_viewer::modes::lecture::{
     LectureChange, LectureDialog, LectureFrame, LectureMessage, LibraryAction, PLAN_MINUTES, Slide,
     plan,
 };
+use ringside_viewer::modes::lesson::LessonMessage;
 use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::lecture::Stop;
 use ringside_viewer::state::offer::Offer;
@@ -507,4 +508,24 @@ fn a_step_far_into_the_traffic_gets_a_warning() {
     }
     tab.add_step("");
     assert_says(tab.notice(), "slow to open");
+}
+
+#[test]
+fn a_demo_that_is_opened_for_a_question_is_stepped_through() {
+    let mut tab = hinted_handoff();
+    tab.present();
+    tab.send(LessonMessage::OpenDemo("handoff".to_owned()));
+    tab.wait_ms(1_000);
+    let step = |tab: &Tab| tab.model().guide.story().and_then(StoryState::step_index);
+    let first = step(&tab).expect("the demo is shown");
+    tab.press(NEXT);
+    assert_eq!((step(&tab), tab.lecture().is_away), (Some(first + 1), true));
+    tab.press(PREVIOUS);
+    assert_eq!(step(&tab), Some(first));
+    for _ in 0..100 {
+        if tab.lecture().is_away {
+            tab.press(NEXT);
+        }
+    }
+    assert_eq!((tab.lecture().stop, tab.lecture().is_away), (Stop::default(), false));
 }

@@ -1,12 +1,13 @@
 //! Every question of every lesson is asked over its own key and view, and its answer is shown by the picture.
 
+use ringside_lab::story::Picture;
 use ringside_teaching::lesson::{Condition, LESSONS, Question};
 use ringside_viewer::ViewModel;
 use ringside_viewer::guide::StoryState;
 use ringside_viewer::modes::lesson::QuestionStage;
 use ringside_viewer::state::lesson::Section;
 
-use crate::harness::{Browser, Tab, shown_view};
+use crate::harness::{Browser, Tab};
 use crate::lessons::{press_forward, section, stage};
 
 fn open_question(tab: &Tab) -> Question {
@@ -90,7 +91,7 @@ fn check_question(model: &ViewModel, question: &Question) {
         return;
     }
     let story_view = question.look.view.unwrap_or_else(|| panic!("{id} names no view"));
-    assert_eq!(shown_view(model), format!("{story_view:?}"), "{id}");
+    assert_eq!(model.layout.picture(), story_view, "{id}");
     check_key(model, id);
     if let Condition::NodeHolds(_) = right_condition(question) {
         assert_ne!(
@@ -129,7 +130,7 @@ fn check_answer(model: &ViewModel, question: &Question) {
 /// Checks that the ring has everybody whom the caption names.
 fn check_people(tab: &Tab) {
     let model = tab.model();
-    if shown_view(&model) != "Ring" || !model.has_picture() {
+    if model.layout.picture() != Picture::OneKey || !model.has_picture() {
         return;
     }
     let people = tab.scene().ring.expect("a ring").people.clone();

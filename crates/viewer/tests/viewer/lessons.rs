@@ -15,7 +15,7 @@ use ringside_viewer::{
     Chunk, FormMessage, LayoutMessage, Mechanism, Message, Shortcut, TimeMessage, ViewModel,
 };
 
-use crate::harness::{A, Browser, D, Tab, assert_says, at_ms, shown_view};
+use crate::harness::{A, Browser, D, Tab, assert_says, at_ms};
 
 pub(crate) fn section(tab: &Tab) -> Section {
     tab.model().guide.lesson().cloned().expect("a lesson is open").section
@@ -223,7 +223,7 @@ fn every_challenge_opens_with_its_task_on_its_own_key_and_view() {
         let look = &lesson.challenge.as_ref().unwrap().look;
         let tab = challenge(name);
         assert_eq!(tab.caption(), lesson.text.get("challenge"));
-        assert_eq!(shown_view(&tab.model()), format!("{:?}", look.view.unwrap()), "{name}");
+        assert_eq!(Some(tab.model().layout.picture()), look.view, "{name}");
         assert_eq!(tab.model().selection.shown_key(), look.key.as_deref(), "{name}");
     }
 }

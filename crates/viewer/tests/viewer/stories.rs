@@ -7,7 +7,7 @@ use ringside_viewer::state::offer::{GuideKind, Offer};
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Shortcut, ViewModel};
 
-use crate::harness::{Browser, Tab, assert_says, shown_view};
+use crate::harness::{Browser, Tab, assert_says};
 
 fn open_story(name: &str) -> Tab {
     let mut tab = Browser::default().open(&format!("?scenario={name}"));
@@ -34,7 +34,7 @@ fn check_story(name: &str) {
         let model = tab.model();
         assert_eq!(tab.now(), step.caption_at, "{name}, step {index}");
         if let Some(story_view) = step.view {
-            assert_eq!(shown_view(&model), format!("{story_view:?}"), "{name}, step {index}");
+            assert_eq!(model.layout.picture(), story_view, "{name}, step {index}");
         }
         if let Some(key) = &step.key {
             assert_eq!(model.selection.shown_key(), Some(key.as_str()), "{name}, step {index}");

@@ -107,3 +107,39 @@ fn outside_the_tour_the_remote_takes_what_the_caption_offers() {
     tab.wait_until(|model| model.snapshot.ring.lagging_replicas.is_empty());
     assert_says(tab.caption(), "Read repair has updated C");
 }
+
+/// Returns the place in the tour and the run's commands, once the step has had its effects.
+fn place_at_rest(tab: &mut Tab) -> (Option<usize>, Option<Offer>, usize) {
+    tab.wait_ms(1_000);
+    tab.wait_until(|model| model.snapshot.offers != [Offer::SkipAhead]);
+    (tab.model().guide.tour_part(), offers(tab).first().copied(), tab.viewer.lab().commands().len())
+}
+
+#[test]
+fn the_back_key_visits_every_step_of_the_tour_in_reverse() {
+    let mut tab = Browser::default().open("?tour=1");
+    let mut places = Vec::new();
+    while tab.model().guide.tour_part().is_some() {
+        places.push(place_at_rest(&mut tab));
+        tab.send(NEXT);
+    }
+    for expected in places.into_iter().rev() {
+        tab.send(BACK);
+        assert_eq!(place_at_rest(&mut tab), expected);
+    }
+    assert!(!tab.model().steps.has(false));
+}
+
+#[test]
+fn the_back_key_works_in_a_link_to_a_step_of_the_tour() {
+    let mut tab = Browser::default().open("?tour=2");
+    tab.send(NEXT);
+    let after_partition = place_at_rest(&mut tab);
+    tab.send(NEXT);
+    place_at_rest(&mut tab);
+    tab.pause();
+    tab.wait_ms(1_000);
+    let mut other = Browser::default().open(&tab.fragment());
+    other.send(BACK);
+    assert_eq!(place_at_rest(&mut other), after_partition);
+}

@@ -5,6 +5,7 @@ use ringside_viewer::drawing::Point;
 use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
+use ringside_viewer::state::tokens::TokenChoice;
 use ringside_viewer::{FormMessage, Mechanism, Message, TimeMessage};
 
 use crate::harness::{A, Browser, C, D, Tab, assert_says};
@@ -162,4 +163,53 @@ fn a_dragged_line_lasts_as_long_as_its_partition() {
     tab.send(Command::Heal);
     tab.send(Command::Partition(vec![C, D]));
     assert_eq!(tab.model().snapshot.dragged_partition_line, None);
+}
+
+#[test]
+fn each_change_of_the_ring_is_one_entry() {
+    let mut tab = at_first_answer();
+    tab.click_write();
+    tab.outcome();
+    let changes = [1, 8, 64].map(|count| RunMessage::SetVirtualNodes(TokenChoice::Random(count)));
+    let last = [RunMessage::SetWeight(C, 4), RunMessage::SetVirtualNodes(TokenChoice::Even)];
+    let mut rings = Vec::new();
+    for change in changes.into_iter().chain(last) {
+        rings.push(tab.model().scenario.cluster.tokens.clone());
+        tab.send(change);
+    }
+    for ring in rings.into_iter().rev() {
+        tab.send(Message::Undo);
+        assert_eq!(tab.model().scenario.cluster.tokens, ring);
+    }
+}
+
+#[test]
+fn undo_and_redo_show_the_key_of_the_request_that_they_change() {
+    let mut tab = at_first_answer();
+    for key in ["cart", "cart", "oops"] {
+        tab.type_key(key);
+        tab.click_write();
+        tab.outcome();
+    }
+    tab.type_key("other");
+    let mut shown_key = |message| {
+        tab.send(message);
+        tab.model().selection.key.clone()
+    };
+    assert_eq!([const { Message::Undo }; 3].map(&mut shown_key), ["oops", "cart", "cart"]);
+    assert_eq!([const { Message::Redo }; 3].map(&mut shown_key), ["cart", "cart", "oops"]);
+    assert_eq!(tab.operation().key, "oops");
+}
+
+#[test]
+fn redo_of_a_setting_returns_to_the_key_that_was_shown() {
+    let mut tab = Tab::scenario("partition");
+    tab.play_for_ms(5_000);
+    tab.set_quorum(3, 1, 1);
+    tab.type_key("k19");
+    tab.pause();
+    tab.send(Message::Undo);
+    assert_ne!(tab.model().selection.key, "k19");
+    tab.send(Message::Redo);
+    assert_eq!(tab.model().selection.key, "k19");
 }

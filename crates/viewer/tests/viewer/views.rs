@@ -3,6 +3,7 @@
 use std::assert_matches;
 use std::rc::Rc;
 
+use ringside_lab::story::Picture;
 use ringside_lab::twins::TwinSetting;
 use ringside_lab::views::gossip::suspicion_level;
 use ringside_viewer::drawing::scene::{Paint, Shape};
@@ -15,9 +16,9 @@ use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::views::gossip::{GossipFrame, GossipViewMessage};
 use ringside_viewer::views::ring::ranges::RangesMessage;
 use ringside_viewer::views::twins::{CompareWith, TwinsFrame, TwinsMessage};
-use ringside_viewer::{Mechanism, Message, TimeMessage, ViewFrame, ViewModel};
+use ringside_viewer::{LayoutMessage, Mechanism, Message, TimeMessage, ViewFrame, ViewModel};
 
-use crate::harness::{A, B, C, E, Tab, assert_says, at_ms};
+use crate::harness::{A, B, Browser, C, E, Tab, assert_says, at_ms};
 use crate::pictures::scene_texts;
 
 fn twins(tab: &Tab) -> Rc<TwinsFrame> {
@@ -307,4 +308,55 @@ fn readings_are_spaced_while_time_runs_and_up_to_date_in_a_pause() {
     tab.wait_ms(4_000);
     tab.pause();
     assert!((5..=12).contains(&(number(&tab) - before)), "{}", number(&tab) - before);
+}
+
+#[test]
+fn a_picture_has_one_name_in_links_stories_and_typed_examples() {
+    for picture in Picture::ALL {
+        let name = picture.name();
+        let tab = Browser::default().open(&format!("?scenario=healthy&speed=1&lens={name}"));
+        assert_eq!(tab.model().layout.picture(), picture);
+        assert_eq!(serde_json::from_value::<Picture>(name.into()).ok(), Some(picture));
+        if picture != Picture::AllKeys {
+            assert_eq!(picture_of_example(name), picture);
+        }
+    }
+}
+
+fn picture_of_example(name: &str) -> Picture {
+    let mut tab =
+        Browser::default().open(&format!("?text=view%20{name}%0AAnn%20writes%20x%20%3D%201"));
+    tab.wait_ms(1_000);
+    tab.model().layout.picture()
+}
+
+#[test]
+fn staleness_keeps_the_meaning_of_each_format() {
+    let tab = Browser::default().open("?scenario=healthy&speed=1&lens=staleness");
+    assert_eq!(tab.model().layout.picture(), Picture::OverTime);
+    assert_eq!(
+        serde_json::from_value::<Picture>("staleness".into()).ok(),
+        Some(Picture::AfterWrite)
+    );
+    assert_eq!(picture_of_example("Staleness"), Picture::OneWrite);
+}
+
+#[test]
+fn a_tab_remembers_its_picture_and_a_new_address_names_the_chart() {
+    let mut tab = Tab::quiet();
+    tab.click_read();
+    tab.outcome();
+    for picture in [Picture::Ranges, Picture::OverTime] {
+        tab.send(LayoutMessage::ShowPicture(picture));
+    }
+    for (view, picture) in
+        [(ViewKind::Ring, Picture::Ranges), (ViewKind::Staleness, Picture::OverTime)]
+    {
+        tab.send(LayoutMessage::ShowView(view));
+        assert_eq!(tab.model().layout.picture(), picture);
+    }
+    let link = tab.share();
+    assert_says(&link, "lens=over-time");
+    let other = Browser::default().open(link.rsplit('#').next().unwrap_or_default());
+    assert_eq!(other.model().layout.picture(), Picture::OverTime);
 }

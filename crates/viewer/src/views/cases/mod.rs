@@ -51,7 +51,7 @@ pub struct Cases {
 impl WayBack {
     fn params(&self) -> WayBackParams {
         WayBackParams {
-            picture: self.layout.picture(),
+            lens: self.layout.picture().name().to_owned(),
             key: self.selection.key.clone(),
             at: Some(self.at),
         }
@@ -86,8 +86,9 @@ impl Cases {
     }
 
     fn resume(&mut self, session: &Session, params: WayBackParams) {
+        let Some(picture) = Picture::find(&params.lens, Picture::OverTime) else { return };
         let mut layout = session.layout;
-        layout.open(params.picture);
+        layout.open(picture);
         if layout.shows_charts() {
             layout.chart_chooser = ChartChooser::Name;
         }

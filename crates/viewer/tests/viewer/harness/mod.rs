@@ -30,7 +30,7 @@ use ringside_viewer::{
     ViewModel, Viewer,
 };
 
-pub(crate) use steps::{A, B, C, D, E, at_ms, shown_view};
+pub(crate) use steps::{A, B, C, D, E, at_ms};
 
 /// The URL of the app.
 pub(crate) const PAGE: &str = "https://ringside.example/";

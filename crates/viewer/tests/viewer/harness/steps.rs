@@ -35,15 +35,6 @@ pub(crate) const fn at_ms(virtual_ms: u64) -> Instant {
     Instant::from_us(virtual_ms * 1_000)
 }
 
-/// Returns the name that stories have for what is open: the view, or the chart of Staleness.
-pub(crate) fn shown_view(model: &ViewModel) -> String {
-    match (model.layout.view(), model.layout.chart()) {
-        (ViewKind::Staleness, chart) if chart != Picture::AfterWrite => format!("{chart:?}"),
-        _ if model.layout.shows_ranges() => "Ranges".to_owned(),
-        (view, _) => view.name().to_owned(),
-    }
-}
-
 impl Tab {
     pub(crate) fn first_visit() -> Self {
         Browser::default().open("")

@@ -28,7 +28,7 @@ use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{LayoutMessage, Message, Shortcut, TimeMessage};
 
-use crate::harness::Browser;
+use crate::harness::{Browser, Tab, at_ms};
 use crate::same_screen;
 use actions::{Action, action, other_store};
 pub(crate) use all_keys::{Replay, check_all_keys};
@@ -127,6 +127,22 @@ proptest! {
         actions in actions(),
     ) {
         visit(&format!("?scenario={name}"), is_fixed_speed, false, &actions);
+    }
+
+    /// A handler that meets a seek fails an assertion.
+    #[test]
+    fn during_long_seeks(steps in prop::collection::vec((0..20_000_u64, action()), 1..12)) {
+        let mut tab = Tab::scenario("healthy");
+        tab.play_for_ms(20_000);
+        for (goal_ms, action) in steps {
+            tab.browser.work_ms.set(30.0);
+            tab.deliver(TimeMessage::ToMoment(at_ms(goal_ms)));
+            action.perform(&mut tab);
+            tab.browser.work_ms.set(0.0);
+            tab.frame();
+        }
+        Action::Settle.perform(&mut tab);
+        assert_eq!(tab.model().seeking, None);
     }
 
     #[test]
