@@ -14,6 +14,7 @@ mod headline;
 mod held_messages;
 mod layout;
 mod lecture;
+mod loading;
 mod memory;
 mod motion;
 mod notices;
@@ -59,7 +60,7 @@ pub(crate) use shown::shown_values;
 pub(crate) use undo_stack::{Entry, EntryKind, SavedState, UndoEntry};
 pub(crate) use url::UrlState;
 
-use crate::chunk::{Chunk, Chunks, Loading};
+use crate::chunk::{Chunk, Chunks};
 use crate::drawing::values::ValueMarks;
 use crate::effect::{Effect, Timer};
 use crate::environment::{Clock, Deadline, Environment};
@@ -352,19 +353,6 @@ impl Session {
         if !self.running_timers[timer as usize] {
             self.running_timers[timer as usize] = true;
             self.emit(Effect::SetTimer(timer, after_ms));
-        }
-    }
-
-    /// Requests the code of a chunk, unless it is already installed or requested.
-    pub(crate) fn load_chunk(&mut self, chunk: Chunk) {
-        let state = self.chunks.state(chunk);
-        // A failed download marked the URL as saved (see `handle_browser`). Undo that before retrying.
-        if chunk == Chunk::Url && state == Some(Loading::Failed) {
-            self.url_state.mark_outdated();
-        }
-        if matches!(state, None | Some(Loading::Failed)) {
-            self.chunks.set(chunk, Loading::Requested);
-            self.emit(Effect::LoadChunk(chunk));
         }
     }
 }

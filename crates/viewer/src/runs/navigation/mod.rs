@@ -1,45 +1,49 @@
-//! Navigation: opening other runs, sharing the current run, and telling stories.
+//! Navigation: the feature that receives the messages about runs and stories, and passes each to the file of its subject.
 //!
 //! A *story* plays a scenario step by step, with captions. The *opening* (module `opening`) is the scripted write and
-//! read that the app plays on a first visit. The guided tour uses the same scenario as the opening. Each run gets its
-//! own entry in the browser's history.
+//! read that the app plays on a first visit. The guided tour uses the same scenario as the opening.
 
+mod guided_runs;
 pub(crate) mod lectures;
 pub(crate) mod links;
 pub(crate) mod other_cluster;
+mod returning;
 pub(crate) mod sharing;
 pub(crate) mod stories;
+mod switching;
 mod way_back;
 
 pub use crate::message::{RunMessage, StoryMessage};
+pub(crate) use guided_runs::{open_and_tell, show_shortest_run};
+pub(crate) use returning::{restore_state, return_to_view};
+pub(crate) use switching::{open_lab, open_scenario, open_with_undo};
 
-use ringside_lab::model_checking::{Question, ShortestRun};
 use ringside_lab::story::{Picture, opening};
-use ringside_lab::{BuiltIn, Lab, LinkError, Scenario, ScenarioError};
-use ringside_language::{text, translated};
-use ringside_teaching::gallery::FOR_OPERATORS;
+use ringside_lab::{Scenario, ScenarioError};
+use ringside_language::text;
 
-use super::url::{fragment, replace_url, save_url, try_reserve_url_write};
-use crate::effect::{Effect, HistoryEffect};
+use super::url::replace_url;
 use crate::environment::Deadline;
 use crate::format;
-use crate::message::{Direction, FeatureMessage, Message};
+use crate::message::{FeatureMessage, Message};
 use crate::model::Feature;
-use crate::session::{EntryKind, Playback, Replay, Run, SavedState, Session, UndoEntry};
+use crate::session::{Playback, Replay, Run, Session};
 use crate::state::former_run::ClusterSetting;
-use crate::state::history::{HistoryEntry, Origin};
+use crate::state::history::Origin;
 use crate::state::notice::Notice;
 use crate::state::place::{ExampleStep, Step};
-use crate::state::puzzle_address;
 use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
 use crate::state::view_params::ViewParams;
-use crate::views::cases::spec::CaseMessage;
-use crate::views::versions::spec::VersionsMessage;
+use guided_runs::{
+    begin_tour, open_built_in, open_puzzle, open_tour, puzzles_scenario, tell_story_or_play,
+};
 use links::{follow_url, remove_name_from_address, start};
 use other_cluster::restart_with;
+use returning::{return_to_left_run, return_to_own_run};
 use sharing::{copy_link, hand_in, hand_in_run};
-use stories::{continue_preparing_story, handle_story, tell_story};
+use stories::{continue_preparing_story, handle_story};
+use switching::{leave_entry, open_run, reopen_scenario, switch_run};
 
 /// The feature that opens runs.
 #[derive(Debug, Default)]
@@ -100,11 +104,6 @@ impl Feature for Navigation {
     fn update(&mut self, session: &mut Session) {
         stories::prepare_to_resume(session);
     }
-}
-
-/// Returns the empty scenario that stands behind the course and the built-in puzzles.
-fn puzzles_scenario() -> Scenario {
-    Scenario { title: "Learn".to_owned(), ..Scenario::default() }
 }
 
 fn handle_run_message(session: &mut Session, message: RunMessage) {
@@ -249,248 +248,4 @@ fn cut_replay(session: &mut Session) {
     session.notify(Notice::undoable(text!(
         "The replay has stopped at {at}. Undo returns to the whole run."
     )));
-}
-
-/// Opens the part of the tour with this index. Undo is offered on entering the tour, but not between its parts.
-fn open_tour(session: &mut Session, part: usize) {
-    session.layout.dialog = None;
-    let was_opened = if session.guide.tour_part().is_some() {
-        open_scenario(session, opening::scenario(), Origin::Own)
-    } else {
-        open_with_undo(session, opening::scenario(), Origin::Own, false)
-    };
-    if was_opened {
-        begin_tour(session, part);
-    }
-}
-
-/// Begins a part of the tour. The caller must have just opened `opening::scenario()`.
-fn begin_tour(session: &mut Session, part: usize) {
-    session.show_panel(None);
-    session.speed = session.speed.with_automatic(true);
-    session.reset_form();
-    session.advance_past_initial_write();
-    let view = session.guide.begin_tour(part);
-    session.show_view(view);
-}
-
-/// Opens the puzzles in a new entry of the browser's history. The current run carries the text of a user's own
-/// puzzle.
-fn open_puzzle(session: &mut Session, address: String) {
-    session.layout.dialog = None;
-    let scenario = if address == puzzle_address::OWN {
-        (*session.run.scenario).clone()
-    } else {
-        puzzles_scenario()
-    };
-    if open_scenario(session, scenario, Origin::Own) {
-        session.guide.set_lesson(None);
-        session.guide.begin_puzzle(Some(address));
-        save_url(session);
-    }
-}
-
-fn open_built_in(session: &mut Session, built_in: BuiltIn) {
-    session.layout.dialog = None;
-    match built_in.scenario() {
-        Ok(scenario) => {
-            if open_with_undo(session, scenario, Origin::BuiltIn(built_in.name), false) {
-                session.reset_form();
-                tell_story_or_play(session);
-            }
-        }
-        Err(error) => session.refuse(error.to_string()),
-    }
-}
-
-/// Begins a built-in scenario that was just opened, either by telling its story or by playing the run. The story is
-/// told if the user has chosen the automatic pace.
-fn tell_story_or_play(session: &mut Session) {
-    if session.guide.chosen_speed(session.speed).is_automatic && session.guide.lesson().is_none() {
-        tell_story(session);
-    } else {
-        if let Origin::BuiltIn(name) = session.run.origin
-            && FOR_OPERATORS.contains(&name)
-            && let Some(view) =
-                BuiltIn::find(name).and_then(|built_in| built_in.story().ok()?.steps[0].look.view)
-        {
-            session.set_story_picture(view);
-        }
-        session.set_playing(!session.has_reduced_motion());
-    }
-}
-
-/// Opens the shortest run in which model checking found the anomaly `question`, and tells that run's story.
-pub(crate) fn show_shortest_run(session: &mut Session, question: Question, run: &ShortestRun) {
-    let scenario = if session.guide.is_in_challenge() {
-        let way_back = text!("Your settings allow this. Undo takes you back to your challenge.");
-        run.scenario_ending_in(format!("{}. {way_back}", question.describe()), way_back)
-    } else {
-        run.scenario(question)
-    };
-    open_and_tell(session, scenario);
-}
-
-/// Opens a scenario in the Ring view, and tells its story.
-pub(crate) fn open_and_tell(session: &mut Session, scenario: Result<Scenario, LinkError>) {
-    match scenario {
-        Ok(scenario) => {
-            session.show_panel(None);
-            session.show_view(ViewKind::Ring);
-            if open_with_undo(session, scenario, Origin::Own, false) {
-                tell_story(session);
-            }
-        }
-        Err(error) => session.refuse(error.to_string()),
-    }
-}
-
-/// Reopens the run's scenario, and shows `notice_text` with an Undo button. It does nothing if the run has not
-/// begun.
-fn reopen_scenario(session: &mut Session, notice_text: &str) {
-    if session.run.has_begun() {
-        let Ok(lab) = Lab::open((*session.run.scenario).clone()) else {
-            unreachable!("the scenario has been opened before");
-        };
-        open_lab(session, lab, session.run.origin);
-        session.notify(Notice::undoable(notice_text));
-    }
-}
-
-/// Opens a scenario, and returns whether that succeeded. If the user loses any progress in the previous run, a
-/// notice offers Undo.
-pub(crate) fn open_with_undo(
-    session: &mut Session,
-    scenario: Scenario,
-    origin: Origin,
-    should_play: bool,
-) -> bool {
-    let notice = (session.run.has_begun() && !session.is_untouched_demo()).then(|| {
-        let title = translated(&session.run.scenario.title);
-        let at = format::moment(session.run.timeline.now());
-        Notice::undoable(text!("You left “{title}” at {at}."))
-    });
-    if !open_scenario(session, scenario, origin) {
-        return false;
-    }
-    session.set_playing(should_play);
-    if let Some(notice) = notice {
-        session.notify(notice);
-    }
-    true
-}
-
-/// Opens a scenario, paused, and returns whether that succeeded. If the scenario is invalid, a notice says why and
-/// the current run stays.
-pub(crate) fn open_scenario(session: &mut Session, scenario: Scenario, origin: Origin) -> bool {
-    match Lab::open(scenario) {
-        Ok(lab) => {
-            open_lab(session, lab, origin);
-            true
-        }
-        Err(error) => {
-            session.refuse(error.to_string());
-            false
-        }
-    }
-}
-
-/// Opens a run, paused, in a new entry of the browser's history.
-pub(crate) fn open_lab(session: &mut Session, lab: Lab, origin: Origin) {
-    open_run(session, Run::new(lab, origin));
-}
-
-fn open_run(session: &mut Session, run: Run) {
-    if session.lecture.is_some() {
-        return session.replace_run(run, None, UndoEntry::Record);
-    }
-    // Save the current run first, so that its history entry is up to date.
-    save_url(session);
-    let entry = session.next_history_entry(run.origin);
-    switch_run(session, run, None, entry);
-    match fragment(session) {
-        // Browsers limit how often the URL may change, so `try_reserve_url_write` can refuse.
-        Ok(fragment) if try_reserve_url_write(session) => {
-            session.url_state.fragment = Some(fragment.clone());
-            session.emit(Effect::History(HistoryEffect::Push(entry, fragment)));
-        }
-        _ => session.url_state.mark_outdated(),
-    }
-}
-
-/// Shows the run of another history entry.
-fn switch_run(session: &mut Session, run: Run, replay: Option<Replay>, entry: HistoryEntry) {
-    let left = leave_entry(session, entry);
-    session.undo.record(left, EntryKind::Run);
-    session.replace_run(run, replay, UndoEntry::Record);
-}
-
-/// Goes on in another history entry, and returns the state in which the present one is left. A lecture belongs to its entry.
-fn leave_entry(session: &mut Session, entry: HistoryEntry) -> SavedState {
-    let state = session.leave_state();
-    session.lecture = None;
-    let left = std::mem::replace(&mut session.url_state.entry, entry);
-    SavedState { left_entry: Some(left.run_id), ..state }
-}
-
-/// Shows a view as the user has left it, with her place in its guide and the way back from its case.
-pub(crate) fn return_to_view(session: &mut Session, view: ViewParams) {
-    if let Some(way_back) = &view.way_back {
-        session.post(CaseMessage::Resume(way_back.clone()));
-    }
-    session.selection.way_back.clone_from(&view.way_back);
-    if let Some(value) = &view.merge {
-        session.post(VersionsMessage::ResumeMerge(
-            Some(value.clone()).filter(|value| !value.is_empty()),
-        ));
-    }
-    let is_opening = matches!(view.step(), Some(Step::Opening(_)));
-    session.apply_view_params(view);
-    if is_opening {
-        restart_untouched_opening(session);
-    }
-    stories::prepare_to_resume(session);
-}
-
-/// Plays the opening from its start if the user has neither acted in it nor seen its first answer.
-fn restart_untouched_opening(session: &mut Session) {
-    session.complete_replay();
-    if session.is_untouched_demo() && session.guide.is_before_first_answer(&session.run.timeline) {
-        session.replace_run(Run::for_first_visit(), None, UndoEntry::Record);
-        session.reset_form();
-        session.show_ring_for_opening();
-        session.begin_opening();
-    }
-}
-
-/// Returns to the user's own run, for which the shown one stands in.
-fn return_to_own_run(session: &mut Session) {
-    let own_id = session.run.stands_in_for.as_ref().map(|own| own.id);
-    let states = session.undo.entries(Direction::Undo).map(|entry| &entry.state);
-    let own_state = states.into_iter().find(|state| Some(state.run_id) == own_id).cloned();
-    if let Some(state) = own_state {
-        let left = session.leave_state();
-        session.undo.record(left, EntryKind::Run);
-        return_to_left_run(session, &state, Direction::Undo);
-    }
-}
-
-fn return_to_left_run(session: &mut Session, state: &SavedState, direction: Direction) {
-    restore_state(session, state);
-    if direction == Direction::Undo && !session.guide.is_in_puzzle() && !session.is_untouched_demo()
-    {
-        session.notify(Notice::info(text!("You are back in the run that you had left.")));
-    }
-}
-
-/// Shows a saved state with its own run. It neither opens nor closes a lecture.
-pub(crate) fn restore_state(session: &mut Session, state: &SavedState) {
-    session.show_run_of(state);
-    session.url_state.entry.origin = state.origin;
-    session.form = state.form.clone();
-    session.return_to_stop(state);
-    return_to_view(session, ViewParams { lecture: None, ..state.view.clone() });
-    // The URL is not updated while time runs, so it may hold an older state than the restored run. Save it now, or
-    // a reload would lose the difference.
-    save_url(session);
 }
