@@ -147,55 +147,7 @@ impl<'script> ActionRunner<'script> {
                     describe_skew(node, *skew),
                 )
             }
-            _ => return self.start_repair(scheduler, parsed),
-        };
-        scheduler.command(command)?;
-        Ok(sentence)
-    }
-
-    /// Does the work of [`Self::start`] for a `deliver` or `sync` line, which brings replicas up to date.
-    fn start_repair(
-        &self,
-        scheduler: &mut Scheduler<'_>,
-        parsed: &ParsedLine,
-    ) -> Result<String, ExampleError> {
-        let line = &parsed.line;
-        let cast = self.cast;
-        let node_count = scheduler.lab.cluster().nodes().count();
-        let resolve_node = |name: &Token| cast.node(line, name, node_count);
-        let (command, sentence) = match &parsed.statement {
-            Statement::Deliver(names) => {
-                let nodes: Vec<NodeId> =
-                    names.iter().map(resolve_node).collect::<Result<_, _>>()?;
-                let sentence = if nodes.is_empty() {
-                    text!("All late messages are delivered.").to_owned()
-                } else {
-                    text!("The late messages to {nodes} are delivered.", nodes = list(&nodes))
-                };
-                (Command::Deliver(nodes), sentence)
-            }
-            Statement::DeliverHints if !scheduler.lab.cluster().settings().hints.on => {
-                return Err(parsed.error(
-                    text!("No node keeps hints without hinted handoff."),
-                    "with hinted handoff",
-                ));
-            }
-            Statement::DeliverHints => (
-                Command::DeliverHints,
-                text!("Each node delivers its hints to the replicas that it can reach.").to_owned(),
-            ),
-            Statement::Sync(node_name, peer_name) => {
-                let [node, peer] = [resolve_node(node_name)?, resolve_node(peer_name)?];
-                if node == peer {
-                    return Err(line.error(
-                        peer_name,
-                        text!("This node appears twice in the line."),
-                        "sync A B",
-                    ));
-                }
-                (Command::Sync(node, peer), text!("{node} begins a Merkle exchange with {peer}."))
-            }
-            _ => unreachable!("setup statements are never run as actions"),
+            _ => repair(&scheduler.lab, parsed, resolve_node)?,
         };
         scheduler.command(command)?;
         Ok(sentence)
@@ -524,6 +476,47 @@ fn has_no_misplaced_keys(lab: &Lab) -> bool {
     let mut members = cluster.nodes().filter(|view| view.up && !view.disk.status().is_gone());
     members.all(|view| {
         view.disk.iter().all(|(key, _)| cluster.preference_list(key).contains(&view.id))
+    })
+}
+
+/// Returns the command and the sentence of a `deliver` or `sync` line, which brings replicas up to date.
+fn repair(
+    lab: &Lab,
+    parsed: &ParsedLine,
+    resolve_node: impl Fn(&Token) -> Result<NodeId, ExampleError>,
+) -> Result<(Command, String), ExampleError> {
+    Ok(match &parsed.statement {
+        Statement::Deliver(names) => {
+            let nodes: Vec<NodeId> = names.iter().map(resolve_node).collect::<Result<_, _>>()?;
+            let sentence = if nodes.is_empty() {
+                text!("All late messages are delivered.").to_owned()
+            } else {
+                text!("The late messages to {nodes} are delivered.", nodes = list(&nodes))
+            };
+            (Command::Deliver(nodes), sentence)
+        }
+        Statement::DeliverHints if !lab.cluster().settings().hints.on => {
+            return Err(parsed.error(
+                text!("No node keeps hints without hinted handoff."),
+                "with hinted handoff",
+            ));
+        }
+        Statement::DeliverHints => (
+            Command::DeliverHints,
+            text!("Each node delivers its hints to the replicas that it can reach.").to_owned(),
+        ),
+        Statement::Sync(node_name, peer_name) => {
+            let [node, peer] = [resolve_node(node_name)?, resolve_node(peer_name)?];
+            if node == peer {
+                return Err(parsed.line.error(
+                    peer_name,
+                    text!("This node appears twice in the line."),
+                    "sync A B",
+                ));
+            }
+            (Command::Sync(node, peer), text!("{node} begins a Merkle exchange with {peer}."))
+        }
+        _ => unreachable!("setup statements are never run as actions"),
     })
 }
 

@@ -9,16 +9,13 @@ use crate::widgets::{Choice, DetentSlider, Scale, Segments, Select, Switch};
 pub(super) type DescribedChoice<T> = (T, Label, Label);
 
 pub(super) fn switch(label: Label, sentence: Label, on: bool, on_switch: Callback<bool>) -> Html {
-    let described_by = id(label);
-    html! {
-        <div class="setting">
-            <div class="setting-row">
-                <span class="setting-name" aria-hidden="true">{ label.text() }</span>
-                <Switch label={label.text()} {on} {on_switch} described_by={described_by.clone()} />
-            </div>
-            { description(described_by, sentence.text()) }
+    let control = html! {
+        <div class="setting-row">
+            <span class="setting-name" aria-hidden="true">{ label.text() }</span>
+            <Switch label={label.text()} {on} {on_switch} described_by={id(label)} />
         </div>
-    }
+    };
+    described(control, label, sentence.text())
 }
 
 /// A choice between two or three values, side by side.
@@ -28,16 +25,15 @@ pub(super) fn segments<T: Copy + PartialEq + 'static>(
     value: T,
     on_choose: &Callback<T>,
 ) -> Html {
-    let described_by = id(label);
     let (name, sentence) = chosen(choices, value);
-    html! {
-        <div class="setting">
+    let control = html! {
+        <>
             <span class="setting-name" aria-hidden="true">{ label.text() }</span>
             <Segments label={label.text()} choices={named(choices)} value={name}
-                described_by={described_by.clone()} on_choose={by_name(choices, on_choose)} />
-            { description(described_by, sentence) }
-        </div>
-    }
+                described_by={id(label)} on_choose={by_name(choices, on_choose)} />
+        </>
+    };
+    described(control, label, sentence)
 }
 
 /// A choice from a list.
@@ -47,15 +43,12 @@ pub(super) fn list<T: Copy + PartialEq + 'static>(
     value: T,
     on_choose: &Callback<T>,
 ) -> Html {
-    let described_by = id(label);
     let (name, sentence) = chosen(choices, value);
-    html! {
-        <div class="setting">
-            <Select label={label.text()} choices={named(choices)} value={name}
-                described_by={described_by.clone()} on_choose={by_name(choices, on_choose)} />
-            { description(described_by, sentence) }
-        </div>
-    }
+    let control = html! {
+        <Select label={label.text()} choices={named(choices)} value={name}
+            described_by={id(label)} on_choose={by_name(choices, on_choose)} />
+    };
+    described(control, label, sentence)
 }
 
 /// A slider with its sentence.
@@ -66,13 +59,10 @@ pub(super) fn described_slider(
     value: f64,
     on_set: Callback<f64>,
 ) -> Html {
-    let described_by = id(label);
-    html! {
-        <div class="setting">
-            <DetentSlider label={label.text()} {scale} {value} {on_set} described_by={described_by.clone()} />
-            { description(described_by, sentence.text()) }
-        </div>
-    }
+    let control = html! {
+        <DetentSlider label={label.text()} {scale} {value} {on_set} described_by={id(label)} />
+    };
+    described(control, label, sentence.text())
 }
 
 /// A slider without a sentence, where that of the group is enough.
@@ -120,8 +110,9 @@ fn by_name<T: Copy>(
     })
 }
 
-fn description(id: String, sentence: &'static str) -> Html {
-    html! { <p {id} class="sentence">{ sentence }</p> }
+/// Renders a control above the sentence that describes it.
+fn described(control: Html, label: Label, sentence: &'static str) -> Html {
+    html! { <div class="setting">{ control }<p id={id(label)} class="sentence">{ sentence }</p></div> }
 }
 
 fn id(label: Label) -> String {
