@@ -8,7 +8,7 @@ const FRAME_WIDTH = 640;
 
 const create = (tag, properties) => Object.assign(document.createElement(tag), properties);
 
-/** Takes the colours that the reader has chosen in the app, or else those of her system. */
+/** Takes the colours that the reader has chosen in the app, or else those of their system. */
 function chooseTheme() {
   let theme = matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light';
   try {

@@ -1,4 +1,4 @@
-//! The laws of the swarm, on seeds beyond the first few thousand that it always runs.
+//! The properties of the swarm, on seeds beyond the first few thousand that it always runs.
 #![cfg(not(target_arch = "wasm32"))]
 
 use proptest::prelude::*;

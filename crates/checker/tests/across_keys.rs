@@ -116,7 +116,7 @@ fn append_operations(from: &History<u8, u32>, to: &mut History<u8, u32>, kept: &
     }
 }
 
-/// Both guarantees must sometimes be broken over several keys, or the law above proves nothing.
+/// Both guarantees must sometimes be broken over several keys, or the property above proves nothing.
 #[test]
 fn random_histories_break_both_guarantees_over_several_keys() {
     use proptest::strategy::ValueTree;

@@ -223,7 +223,7 @@ proptest! {
     }
 }
 
-/// Some random histories must be broken and some linearizable, or the laws above prove nothing.
+/// Some random histories must be broken and some linearizable, or the properties above prove nothing.
 #[test]
 fn random_histories_are_of_both_kinds() {
     use proptest::strategy::ValueTree;

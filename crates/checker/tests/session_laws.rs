@@ -283,7 +283,7 @@ proptest! {
     }
 }
 
-/// Each guarantee must sometimes be broken and sometimes hold, or the laws above prove nothing.
+/// Each guarantee must sometimes be broken and sometimes hold, or the properties above prove nothing.
 #[test]
 fn random_histories_break_and_keep_every_guarantee() {
     use proptest::strategy::ValueTree;

@@ -162,7 +162,7 @@ fn exit_code(has_passed: bool) -> ExitCode {
     if has_passed { ExitCode::SUCCESS } else { ExitCode::from(EXIT_FAILED) }
 }
 
-/// Grades one student. Gradescope shows her only the results, so they are written after an error too.
+/// Grades one student. Gradescope shows the student only the results, so they are written after an error too.
 fn grade_for_gradescope(arguments: &Grade) -> Result<ExitCode> {
     let graded = open_assignment(arguments).and_then(|assignment| {
         let title = assignment.title().to_owned();

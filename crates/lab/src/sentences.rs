@@ -98,7 +98,7 @@ pub(crate) fn sloppy_quorum(
     fallbacks: &[NodeId],
     list_nodes: fn(&[NodeId]) -> String,
 ) -> Option<String> {
-    // In a typed example, a person who coordinates her own write may also keep its hint.
+    // In a typed example, a person who coordinates their own write may also keep its hint.
     if let [who] = fallbacks
         && who.person().is_some()
     {

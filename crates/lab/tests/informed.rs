@@ -1,4 +1,4 @@
-//! One person who writes through several nodes: what her clients know, and how the key ends up.
+//! One person who writes through several nodes: what their clients know, and how the key ends up.
 
 use ringside_lab::frame::{ClientReads, VersionFrame, client_reads};
 use ringside_lab::{BuiltIn, Command, Focus, Lab};

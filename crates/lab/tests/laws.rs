@@ -1,5 +1,5 @@
-//! The laws of the counters on whole runs: every counted violation appears in the history of its key, and the totals
-//! balance. The swarm checks the same laws on random clusters.
+//! The properties of the counters on whole runs: every counted violation appears in the history of its key, and the totals
+//! balance. The swarm checks the same properties on random clusters.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,7 +9,7 @@ use ringside_staleness::Measured;
 use ringside_store::settings::Order;
 use ringside_store::{Duration, Instant, Key, NodeId, RequestId};
 
-/// Checks the laws on a run that is not quiescent yet. `keys` has the key of each operation.
+/// Checks the properties on a run that is not quiescent yet. `keys` has the key of each operation.
 pub(crate) fn check(lab: &Lab, marks: &[Mark], keys: &BTreeMap<RequestId, String>, context: &str) {
     let report = lab.summary().report();
     let measured = lab.measured();

@@ -1,4 +1,4 @@
-//! The ShiViz log, read back by a separate parser and checked against the laws of vector clocks.
+//! The ShiViz log, read back by a separate parser and checked against the properties of vector clocks.
 
 use std::collections::BTreeMap;
 

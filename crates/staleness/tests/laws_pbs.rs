@@ -1,4 +1,4 @@
-//! Laws of any prediction.
+//! Properties of any prediction.
 
 use proptest::prelude::*;
 use ringside_staleness::pbs::{

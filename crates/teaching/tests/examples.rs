@@ -259,7 +259,7 @@ fn counters_and_sets_answer_with_reasons() {
             "cart is a set / Ann adds milk to cart / Ann removes milk from cart / Ben reads cart",
             "nothing | ",
         ),
-        // Her own add of another member shows her nothing.
+        // The user's own add of another member shows them nothing.
         (
             "cart is a set / Ben adds milk to cart / Ann adds eggs to cart / Ann removes milk from cart / Ben reads cart",
             "eggs and milk | An add wins: milk stays, because Ann removed it without having seen all its adds.",

@@ -1,4 +1,4 @@
-//! The reasons of random typed examples. The law reads each sentence as a student would, and looks its claims up in the
+//! The reasons of random typed examples. The property reads each sentence as a student would, and looks its claims up in the
 //! lines of the example, in the other answers, and in a `show` before and after each line.
 
 use proptest::prelude::*;

@@ -43,7 +43,7 @@ fn words_among<'words>(line: &str, words: &'words str) -> Vec<&'words str> {
     words.split(' ').filter(is_in_line).collect()
 }
 
-/// Asserts the law for the error of a text, if the error suggests a correction.
+/// Asserts the property for the error of a text, if the error suggests a correction.
 pub(crate) fn assert_is_harmless(text: &str, error: &ExampleError) {
     let Suggestion::Correction(corrected) = &error.suggestion else { return };
     let mut lines: Vec<&str> = text.split('\n').collect();

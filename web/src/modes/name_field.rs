@@ -1,4 +1,4 @@
-//! The field for the name with which a student signs what she hands in.
+//! The field for the name with which a student signs what they hand in.
 
 use ringside_language::text;
 use ringside_viewer::runs::navigation::RunMessage;

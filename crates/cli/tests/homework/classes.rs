@@ -1,4 +1,4 @@
-//! A property of the grader: in every layout, each student of a generated class has her own right row, or is in a
+//! A property of the grader: in every layout, each student of a generated class has their own right row, or is in a
 //! doubtful one.
 
 use proptest::prelude::*;
@@ -134,7 +134,7 @@ fn assert_rows_are_students(class: &[Work], layout: Layout) {
     }
 }
 
-/// The paths of a student's files, and whether they tie them together. `N` counts her files.
+/// The paths of a student's files, and whether they tie them together. `N` counts the student's files.
 const PATHS: [(&str, bool); 13] = [
     ("NAME_ID_assignsubmission_file/FILE", true),
     (". NAME_ID_assignsubmission_file_FILE", true),

@@ -4,9 +4,9 @@ use ringside_sim::ClientId;
 use ringside_store::{Names, NodeId};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
-/// A person who makes requests. Each has one memory, whatever node she goes through.
+/// A person who makes requests. Each has one memory, whatever node the person goes through.
 ///
-/// Files call the first two `you` and `other`, or any person by her name.
+/// Files call the first two `you` and `other`, or any person by their name.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Person(u8);
 
@@ -53,7 +53,7 @@ impl Person {
         ClientId::of_person(self.0 as usize)
     }
 
-    /// Returns the node on which the person coordinates, if the scenario names her.
+    /// Returns the node on which the person coordinates, if the scenario names them.
     pub const fn node(self) -> NodeId {
         NodeId::of_person(self.0 as usize)
     }

@@ -113,7 +113,7 @@ impl Puzzle {
             .map_or_else(|| text!("Somebody").to_owned(), Person::name)
     }
 
-    /// Returns the number of a request among those of its person, from 1, or `None` if she has no other request.
+    /// Returns the number of a request among those of its person, from 1, or `None` if they have no other request.
     pub fn number(&self, index: usize) -> Option<usize> {
         let client = self.requests()[index].client;
         let count = |requests: &[ScriptedOperation]| {

@@ -214,7 +214,7 @@ pub enum Command {
         #[serde(default)]
         write: Option<Level>,
     },
-    /// Read or write a key as a person. A person remembers the versions she has read, whichever node coordinates.
+    /// Read or write a key as a person. A person remembers the versions they have read, whichever node coordinates.
     Ask {
         /// The person.
         person: Person,

@@ -36,7 +36,7 @@ struct Expected {
 // One test for each folder of `scenarios/`.
 include!(concat!(env!("OUT_DIR"), "/scenario_tests.rs"));
 
-/// Runs a scenario once, and checks everything about the run: its counters, its digest, the laws of the metrics, the
+/// Runs a scenario once, and checks everything about the run: its counters, its digest, the properties of the metrics, the
 /// consistency of its transcript, the invariants, and its story.
 fn check(name: &str) {
     let built_in = BuiltIn::find(name).expect("it is built in");

@@ -25,7 +25,7 @@ pub struct Handling {
 }
 
 impl Handling {
-    /// Whether the handling loses a message. A person who coordinates loses her reply by losing all answers.
+    /// Whether the handling loses a message. A person who coordinates loses their reply by losing all answers.
     pub(super) fn loses(&self, message: &Identity) -> bool {
         let is_reply = matches!(message.to.shown(), Endpoint::Client(_));
         (self.loses_reply && is_reply) || is_sent_to(&self.lost_to, message.from, message.to)

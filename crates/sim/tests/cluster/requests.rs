@@ -67,7 +67,7 @@ fn a_larger_n_takes_effect_at_once_and_is_refused_beyond_the_nodes() {
     assert_eq!(cluster.quorum().n(), 5);
 }
 
-/// Writes as one person does who knows what she has read elsewhere.
+/// Writes as one person does who knows what they have read elsewhere.
 fn put_informed(cluster: &mut Cluster, value: &str, through: Option<u16>) {
     cluster.inform(&Key::new("colour"), through.map(NodeId)).expect("a known node");
     put(cluster, "colour", value, through);

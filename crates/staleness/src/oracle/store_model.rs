@@ -12,9 +12,9 @@ use super::UpdateId;
 /// version is *after* a write if it replaces that write by this order. The oracle does not take this as evidence that
 /// the version's writer had seen the write: it tracks what the clients have read.
 ///
-/// The oracle relies on only two laws. *Being after is transitive*: a version set that has a write also has every write
+/// The oracle relies on only two properties. *Being after is transitive*: a version set that has a write also has every write
 /// that this write came after. *Equal version sets have the same writes*. A store that prunes its clocks, or changes
-/// its order while it runs, breaks the first law; the oracle then miscounts some writes, and nothing worse happens.
+/// its order while it runs, breaks the first property; the oracle then miscounts some writes, and nothing worse happens.
 pub trait StoreModel: Clone + Debug {
     /// The name of a value.
     type Key: Ord + Clone + Debug;

@@ -5,9 +5,9 @@
 //! | word | meaning |
 //! |---|---|
 //! | `f`, `c` | the lesson is finished; its challenge is solved |
-//! | `p1-2` | she has stopped at the third step of the second run |
-//! | `e4-5` | she had 4 of the 5 questions of an earlier edition right |
-//! | `rnine` | she has answered the question `nine` correctly |
+//! | `p1-2` | the student has stopped at the third step of the second run |
+//! | `e4-5` | the student had 4 of the 5 questions of an earlier edition right |
+//! | `rnine` | the student has answered the question `nine` correctly |
 
 use serde::{Deserialize, Serialize};
 
@@ -47,13 +47,13 @@ pub struct QuizScore {
     pub all: usize,
 }
 
-/// How far a student has come, apart from her solutions of puzzles. The browser stores it as JSON.
+/// How far a student has come, apart from their solutions of puzzles. The browser stores it as JSON.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CourseProgress {
-    /// The name of the unit that she has worked on last.
+    /// The name of the unit that the student has worked on last.
     pub last_unit: String,
-    /// Her moves so far, if that unit is an unsolved puzzle, in the form of a [`Solution`](crate::puzzle::Solution).
+    /// The student's moves so far, if that unit is an unsolved puzzle, in the form of a [`Solution`](crate::puzzle::Solution).
     pub moves: String,
     lessons: Vec<LessonRecord>,
 }
@@ -64,20 +64,20 @@ pub struct CourseProgress {
 pub struct LessonRecord {
     name: String,
     edition: u32,
-    /// The numbers of correct answers and of questions with which she finished an earlier edition.
+    /// The numbers of correct answers and of questions with which the student finished an earlier edition.
     earlier_score: Option<(usize, usize)>,
-    /// The indices of the run and of its step at which she has stopped, unless she has reached the end.
+    /// The indices of the run and of its step at which the student has stopped, unless they have reached the end.
     pub place: Option<(usize, usize)>,
-    /// The IDs of the questions that she has ever answered correctly.
+    /// The IDs of the questions that the student has ever answered correctly.
     pub right: Vec<String>,
     /// The IDs of the questions whose first answer was wrong, until the student has finished the lesson and may try them again.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub wrong: Vec<String>,
-    /// Whether she has ever reached the end.
+    /// Whether the student has ever reached the end.
     pub is_finished: bool,
-    /// Whether she has solved the challenge.
+    /// Whether the student has solved the challenge.
     pub is_challenge_solved: bool,
-    /// Her best solution of the challenge or incident. Progress from a link or an earlier release has none.
+    /// The student's best solution of the challenge or incident. Progress from a link or an earlier release has none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub solution: Option<KeptSolution>,
 }
@@ -111,7 +111,7 @@ impl LessonRecord {
         }
     }
 
-    /// Returns her best score, in a lesson that now has this many questions.
+    /// Returns the student's best score, in a lesson that now has this many questions.
     pub fn score(&self, question_count: usize) -> QuizScore {
         let now = QuizScore { right: self.right.len().min(question_count), all: question_count };
         match self.earlier_score {

@@ -266,7 +266,7 @@ fn check_clauses(parsed: &ParsedLine, request: &Request) -> Result<(), ExampleEr
     Err(line.error(clause.unwrap_or(&request.key), reason, "Ben reads x via B -> blue"))
 }
 
-/// Returns the nodes that may coordinate a request. A person whom the partition names reaches only her own side.
+/// Returns the nodes that may coordinate a request. A person whom the partition names reaches only their own side.
 fn coordinators(
     line: &Line,
     request: &Request,

@@ -184,7 +184,7 @@ impl Class {
         if item.has_several_signers() && !self.is_from_platform(item) {
             let first = self.submissions.len();
             self.add_several(item, &Neighbours::of(&[]));
-            // If it has a student's name, she may have no row now.
+            // If it has a student's name, that student may have no row now.
             for row in &mut self.submissions[first..] {
                 row.identity_doubt =
                     row.doubt.clone().filter(|_| names::is_full_name(&item.name()));
@@ -264,7 +264,7 @@ impl Class {
         self.submissions.push(submission);
     }
 
-    /// Adds the work in one student's file or folder, whose path names her.
+    /// Adds the work in one student's file or folder, whose path names them.
     fn add_student(&mut self, item: &Item) {
         let name = item.label();
         let student = self.platform_student(&item.path).map(|student| student.label);

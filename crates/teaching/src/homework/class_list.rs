@@ -42,7 +42,7 @@ pub(super) struct StudentEntry {
     pub(super) account: Option<String>,
     pub(super) id: Option<String>,
     pub(super) email: Option<String>,
-    /// Her cells, each after its header.
+    /// The student's cells, each after its header.
     pub(super) text: String,
     pub(super) doubt: Option<&'static str>,
 }

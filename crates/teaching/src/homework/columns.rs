@@ -51,7 +51,7 @@ const STATUS_HEADERS: [&str; 4] = ["status", "statut", "estado", "stato"];
 /// Words that mark a column as the teacher's.
 const FEEDBACK_WORDS: [&str; 3] = ["feedback", "rückmeldung", "retroalimentación"];
 
-/// The indices of the columns that say who a student is, or that are not hers.
+/// The indices of the columns that say who a student is, or that are not theirs.
 pub(super) struct Columns {
     pub(super) names: Vec<usize>,
     pub(super) accounts: Vec<usize>,

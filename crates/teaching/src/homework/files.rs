@@ -373,7 +373,7 @@ impl Neighbours {
         self.has_student_file || (shared > 1 && shared * 2 > people.len())
     }
 
-    /// Whether a table with a column of names could also be one student's list of her attempts.
+    /// Whether a table with a column of names could also be one student's list of their attempts.
     pub(super) fn question_table(&self, list: &ClassList) -> bool {
         let is_among_students = self.has_student_file || self.student_folder_count > 0;
         // Only a platform's sheet has its numbers for the students.

@@ -20,22 +20,22 @@ const MAX_SLICES: u32 = 2_500;
 /// The reason why a student's work cannot be graded.
 #[derive(Clone, Debug, Error)]
 pub enum SubmissionError {
-    /// Her files hold no link.
+    /// The student's files hold no link.
     #[error("{}", text!("there is no link"))]
     NoLink,
     /// A file cannot be read, and there is no link or that file may be a class list.
     #[error(transparent)]
     File(UnreadableFile),
-    /// Her link holds no run of the challenge.
+    /// The student's link holds no run of the challenge.
     #[error(transparent)]
     Challenge(#[from] GradeError),
-    /// Her link holds no solutions of puzzles.
+    /// The student's link holds no solutions of puzzles.
     #[error(transparent)]
     Puzzles(#[from] ProgressError),
-    /// Her link is for the puzzles, but the homework is a challenge.
+    /// The student's link is for the puzzles, but the homework is a challenge.
     #[error("{}", text!("this link has solutions of puzzles, and holds no run of this lesson"))]
     OnlyPuzzles,
-    /// Her run would hold up the class.
+    /// The student's run would hold up the class.
     #[error("{}", text!("this run has more than ten million events, which is too long to grade"))]
     TooLong,
 }
@@ -43,18 +43,18 @@ pub enum SubmissionError {
 /// A student's best result.
 #[derive(Clone, Debug)]
 pub struct Grade {
-    /// What she has handed in.
+    /// What the student has handed in.
     pub submission: Submission,
-    /// The grading of her best link, or the reason why none could be graded.
+    /// The grading of the student's best link, or the reason why none could be graded.
     pub result: Result<LinkGrade, SubmissionError>,
     /// That link.
     pub link: Option<String>,
-    /// The number of her links that could be graded.
+    /// The number of the student's links that could be graded.
     pub graded_count: usize,
 }
 
 impl Grade {
-    /// Returns the reason why she does not pass, or `None` if she passes.
+    /// Returns the reason why the student does not pass, or `None` if they pass.
     pub fn failure(&self) -> Option<String> {
         let reason = match &self.result {
             Ok(grading) => grading.failure.clone()?,
@@ -75,7 +75,7 @@ impl Grade {
         (!names.is_empty()).then(|| text!("not read: {files}", files = first_few(&names, 10)))
     }
 
-    /// Returns her points, or `None` without a verdict.
+    /// Returns the student's points, or `None` without a verdict.
     pub fn points(&self) -> Option<usize> {
         Some(self.result.as_ref().ok()?.points)
     }
@@ -99,7 +99,7 @@ impl Grade {
         }
     }
 
-    /// Returns her score, if the assignment has one.
+    /// Returns the student's score, if the assignment has one.
     pub fn score(&self) -> Option<&str> {
         self.result.as_ref().ok()?.score.as_deref()
     }
@@ -135,7 +135,7 @@ impl Gradebook {
         }
     }
 
-    /// Does a slice of the work for a student, and returns her grade once it is known. Of equal links, the last counts.
+    /// Does a slice of the work for a student, and returns their grade once it is known. Of equal links, the last counts.
     pub fn advance(&mut self, submission: &Submission) -> Option<Grade> {
         if let Some(link) = submission.links.iter().find(|link| !self.results.contains_key(*link)) {
             let result = self.continue_link(link).transpose()?;

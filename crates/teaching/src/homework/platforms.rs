@@ -44,10 +44,10 @@ pub(super) enum Platform {
     Canvas,
 }
 
-/// A student or a group, as a platform names her.
+/// A student or a group, as a platform names them.
 #[derive(Clone, Debug)]
 pub(super) struct Student {
-    /// The name of her row, which nobody else has.
+    /// The name of the student's row, which nobody else has.
     pub(super) label: String,
     pub(super) id: Option<String>,
     /// Whether the name is that of a group, whose `id` is not a student's.

@@ -10,23 +10,23 @@ use super::links;
 /// What one student has handed in.
 #[derive(Clone, Debug, Default)]
 pub struct Submission {
-    /// The student's name, the name of her file or folder, or else the submission's number, counted from 1.
+    /// The student's name, the name of their file or folder, or else the submission's number, counted from 1.
     pub name: String,
     /// The student's number on a platform or in a list.
     pub id: Option<String>,
     /// The number that a platform has given to a group. It can equal the number of an unrelated student.
     pub group: Option<String>,
-    /// Her email address, if a list has it.
+    /// The student's email address, if a list has it.
     pub email: Option<String>,
-    /// Her different links.
+    /// The student's different links.
     pub links: Vec<String>,
-    /// The paths of her files and of her empty folders.
+    /// The paths of the student's files and of their empty folders.
     pub files: Vec<String>,
-    /// The beginning of each of her texts.
+    /// The beginning of each of the student's texts.
     pub texts: Vec<String>,
-    /// How her file or folder was read, if it can also be read in another way.
+    /// How the student's file or folder was read, if it can also be read in another way.
     pub doubt: Option<String>,
-    /// Her files that could not be read.
+    /// The student's files that could not be read.
     pub unread: Vec<UnreadableFile>,
     /// The name to use if another submission has the same `name`.
     pub(super) longer_name: Option<String>,
@@ -37,7 +37,7 @@ pub struct Submission {
     pub(super) identity_doubt: Option<String>,
     /// Whether an unread file may be a class list. The row may then be several students, so it gets no points.
     pub(super) has_unread_list: bool,
-    /// The number of links in her files, including equal ones.
+    /// The number of links in the student's files, including equal ones.
     pub(super) link_count: usize,
 }
 
@@ -100,7 +100,7 @@ impl Submission {
         Self::of_items(std::slice::from_ref(item))
     }
 
-    /// Adds the links of a text that the teacher has copied from her unread files.
+    /// Adds the links of a text that the teacher has copied from the student's unread files.
     pub fn add_pasted(&mut self, name: &str, text: &str) {
         self.unread.clear();
         self.has_unread_list = false;

@@ -213,7 +213,7 @@ impl LectureStep {
         Self { digest, address, ..Self::default() }
     }
 
-    /// Returns her words, unless they are blank.
+    /// Returns the user's words, unless they are blank.
     pub fn own_words(&self) -> Option<&str> {
         Some(self.words.trim()).filter(|words| !words.is_empty())
     }

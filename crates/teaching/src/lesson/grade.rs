@@ -254,7 +254,7 @@ impl Grader {
             advice: None,
         };
         let scenario = self.evaluation.lab().scenario();
-        // Nobody can prevent an incident before she is paged.
+        // Nobody can prevent an incident before the student is paged.
         let is_too_early =
             |at: &Instant| challenge.diagnosis.is_some() && at.since_start() < challenge.begins_at;
         let disallowed = self.evaluation.lab().commands().iter().find(|(at, command)| {

@@ -62,9 +62,9 @@ pub enum Cause {
 /// The student's diagnosis.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Guess {
-    /// What she thinks is wrong.
+    /// What the student thinks is wrong.
     pub cause: Cause,
-    /// The node that she blames. [`Cause::Repair`] ignores it.
+    /// The node that the student blames. [`Cause::Repair`] ignores it.
     pub node: NodeId,
 }
 

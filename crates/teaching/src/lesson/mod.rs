@@ -95,7 +95,7 @@ pub struct Lesson {
     /// The runs, in order. An incident has none.
     #[serde(default)]
     pub runs: Vec<LessonRun>,
-    /// A scenario that the student can explore freely after the lesson. Without one, she continues the last run.
+    /// A scenario that the student can explore freely after the lesson. Without one, the student continues the last run.
     #[serde(default, rename = "free", skip_serializing_if = "Option::is_none")]
     pub free_scenario: Option<Source>,
     /// The challenge at the end, if any.
@@ -187,7 +187,7 @@ impl Lesson {
     }
 
     /// Returns the name and the text of a file that a teacher can edit. The lesson in it has a new name, so that the links
-    /// of her class are not graded by the original.
+    /// of the teacher's class are not graded by the original.
     pub fn editable_file(&self) -> (String, String) {
         let is_goal_of = |challenge: Option<&Challenge>, key: &str| {
             let mut goals = challenge.into_iter().flat_map(|challenge| &challenge.goals);
@@ -201,7 +201,7 @@ impl Lesson {
         let own = Self {
             name: format!("my-{}", self.name),
             former_challenge: None,
-            // Her homework is the challenge that she can edit, and not a built-in puzzle.
+            // The student's homework is the challenge that they can edit, and not a built-in puzzle.
             challenge: self
                 .challenge
                 .clone()

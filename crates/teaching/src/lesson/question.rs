@@ -53,7 +53,7 @@ pub struct Choice {
     /// The node that the student can tap to give this answer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub node: Option<NodeId>,
-    /// The hash of the left Merkle tree that she can tap instead, numbered as in [`Condition::HashDiffers`].
+    /// The hash of the left Merkle tree that the student can tap instead, numbered as in [`Condition::HashDiffers`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hash: Option<u32>,
     /// The text that takes the place of the question's line. The choice's condition is then about its own run.
@@ -88,7 +88,7 @@ impl Question {
         self.choices.iter().any(|choice| choice.when.is_about_run())
     }
 
-    /// Whether the picture shows the student's own choice, so that she can try another.
+    /// Whether the picture shows the student's own choice, so that they can try another.
     pub fn shows_own_choice(&self) -> bool {
         self.line.is_some() || matches!(self.illustration(None), Some(Illustration::Quorums { .. }))
     }

@@ -42,24 +42,24 @@ impl DesignSwitch {
     }
 }
 
-/// What the engineer has to achieve, and what she may change.
+/// What the engineer has to achieve, and what they may change.
 #[derive(Debug)]
 pub struct Brief {
     /// The number of nodes, all of which are replicas.
     pub n: u16,
-    /// The settings with which she begins.
+    /// The settings with which the player begins.
     pub first_design: Design,
-    /// Whether she may change R. She may always change W.
+    /// Whether the player may change R. The player may always change W.
     pub can_change_r: bool,
-    /// The mechanism that she may switch on.
+    /// The mechanism that the player may switch on.
     pub switch: Option<DesignSwitch>,
-    /// What her design must guarantee.
+    /// What the player's design must guarantee.
     pub requirements: &'static [Requirement],
     /// The task in a sentence or two.
     pub goal: Label,
     /// The hint.
     pub hint: Label,
-    /// What she reads after a win.
+    /// What the player reads after a win.
     pub idea: Label,
     /// The stored verdict on each design, with which solutions are scored without a search.
     pub(super) wins: fn(Design) -> bool,

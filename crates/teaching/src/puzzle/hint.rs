@@ -1,11 +1,11 @@
-//! Finds the best next move from the player's position, or the number of moves that she must undo.
+//! Finds the best next move from the player's position, or the number of moves that they must undo.
 
 use ringside_lab::model_checking::{Limits, Replay, RunStep, Solvability, Solver};
 
 /// The model checker's advice in a position.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Hint {
-    /// The moves of a shortest win that continues the player's moves. They include her moves.
+    /// The moves of a shortest win that continues the player's moves. They include the player's moves.
     Win(Vec<RunStep>),
     /// No win is left, but there was one this many moves ago.
     Undo(usize),

@@ -22,14 +22,14 @@ pub struct Level {
 /// What the player of a level has to do.
 #[derive(Debug)]
 pub enum Task {
-    /// She delivers the messages.
+    /// The player delivers the messages.
     Network {
         /// The text of the puzzle.
         text: &'static str,
         /// The number of moves in a shortest win, or `None` if the puzzle is impossible.
         par: Option<usize>,
     },
-    /// She chooses the settings.
+    /// The player chooses the settings.
     Engineer(Brief),
 }
 

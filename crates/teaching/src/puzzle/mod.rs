@@ -1,7 +1,7 @@
-//! The built-in puzzles, help for their player, and the record of her solutions.
+//! The built-in puzzles, help for their player, and the record of their solutions.
 //!
-//! In most levels the player is the network: she decides when each message arrives. Such a level is a
-//! [`TypedPuzzle`](crate::example::TypedPuzzle). In the last levels she is the engineer: she chooses a [`Design`], and
+//! In most levels the player is the network: they decide when each message arrives. Such a level is a
+//! [`TypedPuzzle`](crate::example::TypedPuzzle). In the last levels the player is the engineer: they choose a [`Design`], and
 //! the model checker makes an [`Attack`] on it.
 
 mod attack;

@@ -55,7 +55,7 @@ impl fmt::Display for ShownCaption {
 }
 
 impl ShownCaption {
-    /// Puts the teacher's own words, if she has any, above the headline. Also returns the app's sentence if that is not shown.
+    /// Puts the teacher's own words, if they have any, above the headline. Also returns the app's sentence if that is not shown.
     pub(crate) fn under(self, words: Option<&str>, shows_sentence: bool) -> (Self, Option<String>) {
         let Self::Picture(caption) = &self else { return (self, None) };
         match (words, shows_sentence) {

@@ -8,7 +8,7 @@
 //!
 //! - `commands`: is a command allowed, and does it start time?
 //! - `events`: what does an action do to the mode?
-//! - `place`: where is the user, and how does she get there again?
+//! - `place`: where is the user, and how do they get there again?
 //! - `pace`: who moves time, and how far?
 //! - `steps`: what do next and previous do, and what is offered?
 //! - `caption`: what does the caption say?
@@ -63,7 +63,7 @@ enum State {
     Opening(Opening),
     Tour {
         step: TourStep,
-        /// Whether the user has acted on her own since that step.
+        /// Whether the user has acted on their own since that step.
         is_away: bool,
     },
     /// The tour has just ended at this step. Nothing leads the user, but Previous returns there.

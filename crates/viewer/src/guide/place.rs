@@ -29,7 +29,7 @@ impl Guide {
         Some(Place { step, is_away: self.left_guide().is_some() })
     }
 
-    /// Returns the guide that the user has left, and that waits for her return.
+    /// Returns the guide that the user has left, and that waits for their return.
     pub fn left_guide(&self) -> Option<GuideKind> {
         let is_suspended = self.story().is_some_and(|story| story.phase() == Phase::Suspended);
         match &self.state {

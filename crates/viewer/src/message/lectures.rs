@@ -49,7 +49,7 @@ pub enum LectureMessage {
     Pick(bool),
     /// Opens the editor for an example that is no part yet.
     TypeExample,
-    /// Leaves the lecture. The run stays. If the browser may lose her lecture, the first message offers its file instead.
+    /// Leaves the lecture. The run stays. If the browser may lose the user's lecture, the first message offers its file instead.
     Close,
     CopyLink,
     /// Adds the open lecture to the user's own.
@@ -67,7 +67,7 @@ pub enum LectureMessage {
 pub enum LibraryAction {
     New,
     Present(String),
-    /// Opens the outline of one of her own lectures, or of a copy of any other.
+    /// Opens the outline of one of the user's own lectures, or of a copy of any other.
     Edit(String),
     Duplicate(String),
     /// Moves a lecture to "Deleted".

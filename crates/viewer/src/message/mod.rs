@@ -65,7 +65,7 @@ use crate::worker::WorkerKind;
 pub enum Message {
     /// Sends the request that the request form describes. The `Verb` says whether to write or read, for example.
     Request(Verb),
-    /// Like `Request`, but as this person, on her side of a partition.
+    /// Like `Request`, but as this person, on their side of a partition.
     RequestAs(Person, Verb),
     /// Executes a command. If the run was rewound, the command starts a new branch. Time then starts, unless the
     /// user has chosen a fixed speed.

@@ -30,7 +30,7 @@ pub enum PuzzleMessage {
     Tick,
     /// Plays the model checker's run from its beginning.
     WatchAgain,
-    /// Lets the player find the model checker's run herself.
+    /// Lets the player find the model checker's run themselves.
     TryIt,
     /// Replays the solution, or the model checker's run, in the ordinary views.
     OpenAsRun,

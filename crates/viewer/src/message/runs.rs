@@ -72,7 +72,7 @@ pub enum RunMessage {
     ShareLink,
     /// Like [`Self::CopyLink`], with the student's name in the link.
     HandIn,
-    /// Stores the name with which the student signs her links.
+    /// Stores the name with which the student signs their links.
     SetStudent(String),
     /// Puts the signed link of a kept solution on the clipboard, given its fragment.
     CopySolution(String),

@@ -423,7 +423,7 @@ impl Snapshot {
             .take_if(|menu| matches!(menu, MenuSubject::Arrow(_)) && self.message.is_none());
     }
 
-    /// Returns the caption of the guide or the view, under the teacher's words if she has any. Also returns the app's sentence
+    /// Returns the caption of the guide or the view, under the teacher's words if they have any. Also returns the app's sentence
     /// if that is not shown. `title` is the run's.
     pub(crate) fn caption_under(
         &self,

@@ -47,7 +47,7 @@ pub struct ViewModel {
     pub title: String,
     /// The student whose homework is shown.
     pub student: Option<String>,
-    /// The name with which the user signs what she hands in. It may be empty.
+    /// The name with which the user signs what they hand in. It may be empty.
     pub own_name: String,
     /// The run's scenario.
     pub scenario: Rc<Scenario>,

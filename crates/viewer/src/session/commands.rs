@@ -85,7 +85,7 @@ impl Session {
         self.send_form(&form, verb);
     }
 
-    /// Sends the request in the form as a person, through a node on her side of the partition.
+    /// Sends the request in the form as a person, through a node on their side of the partition.
     pub(super) fn send_request_as(&mut self, person: Person, verb: Verb) {
         // A conflict between milk and milk would show nothing.
         let form = self.offered_form(None);
@@ -253,7 +253,7 @@ impl Session {
             self.finish_scripted_requests();
         }
         // No messages are drawn while time is fast-forwarded, so deliver the messages that are in flight now. Otherwise
-        // the user could restart a node and see a message arrive there that she never saw leave, such as a retried
+        // the user could restart a node and see a message arrive there that they never saw leave, such as a retried
         // hint.
         if self.is_fast_forwarding() && !self.lab().workload().on {
             let ring_messages = shown_messages(self.lab(), self.selection.shown_key(), None);
@@ -285,7 +285,7 @@ impl Session {
         }
     }
 
-    /// Before a person writes a key, skips to the answer of her open write of that key. A held message would make that
+    /// Before a person writes a key, skips to the answer of their open write of that key. A held message would make that
     /// write fail, so it keeps the write open.
     fn finish_open_write(&mut self, command: &Command) {
         let (Command::Ask { person, key, through, .. }, Some(_)) = (command, overwrite_of(command))

@@ -145,7 +145,7 @@ impl Session {
         self.notify_while(Notice::refused(text), Cause::Schedule(*at));
     }
 
-    /// Tells the user that the browser has not stored something that she has made. Preferences get no notice.
+    /// Tells the user that the browser has not stored something that they have made. Preferences get no notice.
     pub(super) fn report_not_stored(&mut self, key: StorageKey) {
         let notice = match key {
             StorageKey::Puzzles | StorageKey::Course if !self.is_progress_unstored => {

@@ -138,7 +138,7 @@ impl Session {
         }
     }
 
-    /// Returns the offer that a presenter's remote takes. A teacher must not leave her demo by one of its keys.
+    /// Returns the offer that a presenter's remote takes. A teacher must not leave their demo by one of its keys.
     pub(super) fn offer_for_remote(&self) -> Option<Offer> {
         if self.first_offer == Some(Offer::ContinueStep) {
             return Some(Offer::SkipAhead);

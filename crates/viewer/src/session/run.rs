@@ -64,7 +64,7 @@ pub(crate) struct Run {
 #[derive(Clone, Debug)]
 pub(crate) struct OwnRun {
     pub(crate) id: u64,
-    /// Its settings, if she tries other rings. Otherwise she watches the cells of Compare.
+    /// Its settings, if the user tries other rings. Otherwise the user watches the cells of Compare.
     pub(crate) settings: Option<Rc<Scenario>>,
 }
 

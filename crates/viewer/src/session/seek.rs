@@ -43,7 +43,7 @@ pub(crate) enum FollowUp {
     ShowMark(Mark),
     /// Select this operation.
     Select(RequestId),
-    /// Select the user's latest request, unless it is this one, which was her latest before the seek.
+    /// Select the user's latest request, unless it is this one, which was their latest before the seek.
     FollowOwnRequests(Option<RequestId>),
     /// Take a step back.
     StepBack,

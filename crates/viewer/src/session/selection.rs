@@ -141,7 +141,7 @@ impl Session {
         }
     }
 
-    /// Lets a selected request of the user give way to her latest one, if time has passed a request since
+    /// Lets a selected request of the user give way to their latest one, if time has passed a request since
     /// `earlier_latest` was the latest.
     pub(super) fn follow_own_requests(&mut self, earlier_latest: Option<RequestId>) {
         let is_own =

@@ -64,7 +64,7 @@ impl Session {
         let (slow, fast): (Vec<_>, Vec<_>) = running.partition(|view| {
             view.paused || view.slow_by.max(cluster.send_delay(view.id)) > Duration::ZERO
         });
-        // Where a lesson's run is a typed example, a person would coordinate her own request. The course teaches that a
+        // Where a lesson's run is a typed example, a person would coordinate their own request. The course teaches that a
         // node does, so the replicas take turns.
         if self.guide.lesson().is_some() && !self.guide.is_in_challenge() {
             let commands = self.lab().commands().iter();
@@ -101,7 +101,7 @@ impl Session {
         }
     }
 
-    /// Returns two points on the line that the user drew, or `None` if she did not draw the partition with these sides.
+    /// Returns two points on the line that the user drew, or `None` if they did not draw the partition with these sides.
     pub(crate) fn dragged_partition_line(&self, sides: &[Vec<NodeId>]) -> Option<[Point; 2]> {
         self.dragged_partition_line
             .as_ref()

@@ -92,7 +92,7 @@ impl Session {
         let before = self.lab().cluster().settings().clone();
         let lacking_keys = KEYS_FOR_A_JOIN.saturating_sub(key_count(self.lab()));
         let other_sides = self.lab().sides().into_iter().skip(1);
-        // A challenge counts every command, so the student gives only the one that she has asked for.
+        // A challenge counts every command, so the student gives only the one that they have asked for.
         let is_prepared = self.guide.is_in_challenge() || (before.gossip.on && lacking_keys == 0);
         let first =
             if is_prepared { join.clone() } else { self.switch_command(Mechanism::Gossip, true) };

@@ -129,7 +129,7 @@ impl Session {
     pub(crate) fn pass_entry(&mut self, direction: Direction) -> SavedState {
         let mut present = self.leave_state();
         let shown = &mut present.branches.list[present.branches.shown];
-        // If the user has gone back to before her action, Redo still shows that action.
+        // If the user has gone back to before their action, Redo still shows that action.
         if let Some(Entry { state, .. }) = self.undo.entries(direction).next()
             && let before = state.branches.shown()
             && (direction, state.run_id) == (Direction::Undo, present.run_id)
@@ -194,7 +194,7 @@ impl Session {
         })
     }
 
-    /// Takes back a person's failed attempts at a write, and lets her write with another W. Undo brings the attempts back.
+    /// Takes back a person's failed attempts at a write, and lets them write with another W. Undo brings the attempts back.
     pub(super) fn repeat_with_w(&mut self, w: u16) {
         let Some(write) = self.selected_operation() else { return };
         let mut first_attempt = None;

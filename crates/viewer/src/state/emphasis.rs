@@ -10,7 +10,7 @@ const SEPARATOR: &str = "~";
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Emphasis {
     pub hidden: Vec<RingDetail>,
-    /// Whether the app's sentence is shown. By default, it is shown unless the teacher has words of her own.
+    /// Whether the app's sentence is shown. By default, it is shown unless the teacher has words of their own.
     pub shows_sentence: Option<bool>,
     /// The names of the highlighted things, as the [`Scene`](crate::drawing::scene::Scene) has them.
     pub highlighted: Vec<String>,

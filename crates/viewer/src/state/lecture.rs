@@ -1,11 +1,11 @@
-//! Where the user is in a lecture. A lecture stands above the guide, so this adds to her [`Place`](super::place::Place).
+//! Where the user is in a lecture. A lecture stands above the guide, so this adds to the user's [`Place`](super::place::Place).
 //!
 //! An address has only `lecture=SOURCE`. The tab's copy adds the step, as in `lecture-at=edit~0~2`.
 
 /// The open lecture, and its selected or presented step.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LecturePlace {
-    /// `my.NUMBER` for one of her own, `plan.MINUTES` for a class plan, or else the packed lecture.
+    /// `my.NUMBER` for one of the user's own, `plan.MINUTES` for a class plan, or else the packed lecture.
     pub source: String,
     pub mode: LectureMode,
     pub stop: Stop,

@@ -27,7 +27,7 @@ pub enum Section {
     Rules,
     /// The challenge.
     Challenge,
-    /// The challenge of an incident, with the student's encoded [`Guess`] if she has
+    /// The challenge of an incident, with the student's encoded [`Guess`] if they have
     /// made one. A link names this section, so that the cause is hidden even before the lesson has loaded.
     Incident(Rc<str>),
     /// Free experiments in the last run, with the task above the picture.
@@ -50,7 +50,7 @@ pub enum QuestionStage {
 }
 
 /// How far the student has come with the questions of a run: `2~explain~0` is the explanation of the second question, to
-/// which she has picked the first choice.
+/// which they have picked the first choice.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct QuestionPlace {
     /// The number of questions asked so far, including the open question.

@@ -9,7 +9,7 @@
 //!   example=5&step=2&present=1
 //! ```
 //!
-//! Steps count from 1. `step=3~waits` says that she has left the guide at that step.
+//! Steps count from 1. `step=3~waits` says that the user has left the guide at that step.
 
 use ringside_lab::Instant;
 use ringside_lab::story::opening::OpeningStage;
@@ -20,7 +20,7 @@ use super::lesson::{LessonPosition, QuestionPlace};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Place {
     pub step: Step,
-    /// Whether she has turned to something else, so that the run and the view are her own.
+    /// Whether the user has turned to something else, so that the run and the view are their own.
     pub is_away: bool,
 }
 
@@ -170,8 +170,8 @@ impl Place {
         parameters.into_iter().flatten().collect()
     }
 
-    /// Returns what a shared link keeps of this place. It leaves out the user's own answers, a guide that she has left,
-    /// and the guides whose steps are her own actions.
+    /// Returns what a shared link keeps of this place. It leaves out the user's own answers, a guide that they have left,
+    /// and the guides whose steps are their own actions.
     pub(crate) fn shared(self) -> Option<Self> {
         let step = match self.step {
             _ if self.is_away => return None,

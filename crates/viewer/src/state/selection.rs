@@ -33,7 +33,7 @@ pub struct Selection {
     pub(crate) is_key_marked: bool,
     /// The selected operation, or `None` for the user's own last one.
     pub operation: Option<RequestId>,
-    /// The user's last operation, if it is not shown unless she selects it.
+    /// The user's last operation, if it is not shown unless they select it.
     pub(crate) dismissed: Option<RequestId>,
     /// The nodes that Partition cuts off, in order.
     pub nodes: Rc<Vec<NodeId>>,

@@ -25,7 +25,7 @@ pub enum StorageKey {
     Puzzles,
     /// How far the student has come in the course.
     Course,
-    /// The name with which the student signs what she hands in.
+    /// The name with which the student signs what they hand in.
     Student,
     /// Whether Stage was on when the tab was left or reloaded.
     Stage,

@@ -268,7 +268,7 @@ fn the_progress_that_b3ebeb0b_stored_opens_whole() {
     let shown = results(&learn(&mut tab));
     assert_eq!(shown, "begun | ★ 2 moves | ✓ 4 of 5 right, Challenge");
 
-    // One link carries all of it, and what she has done since.
+    // One link carries all of it, and what the student has done since.
     tab.send(LessonMessage::Open("replicas".to_owned()));
     while answer(&mut tab, true) {}
     tab.send(LessonMessage::Next);

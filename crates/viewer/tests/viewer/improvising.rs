@@ -1,4 +1,4 @@
-//! A lecturer follows her students' questions: several writes, wrong clocks, typed keys and other trees.
+//! A lecturer follows their students' questions: several writes, wrong clocks, typed keys and other trees.
 
 use ringside_lab::scenario::{Clock, Skew};
 use ringside_lab::settings::{Ask, Order};

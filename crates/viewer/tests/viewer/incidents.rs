@@ -30,7 +30,7 @@ fn diagnose(tab: &mut Tab, cause: Cause, node: NodeId) -> (bool, String) {
     screen(tab).diagnosis.expect("an answer")
 }
 
-/// The law that the run of an incident is shown only on its own screen, which does not tell its cause.
+/// The property that the run of an incident is shown only on its own screen, which does not tell its cause.
 pub(crate) fn the_cause_is_hidden(tab: &Tab) {
     let model = tab.model();
     assert!(model.guide.is_in_incident(), "{:?}", model.guide.lesson());

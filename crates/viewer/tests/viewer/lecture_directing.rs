@@ -1,4 +1,4 @@
-//! What a lecture's step shows: her words, Show, Highlight, its panel, and slides.
+//! What a lecture's step shows: the user's words, Show, Highlight, its panel, and slides.
 
 use ringside_lab::story::{Percentile, Picture, RingDetail};
 use ringside_lab::{BUILT_IN, Command, NodeId};

@@ -19,7 +19,7 @@ fn rows(tab: &Tab) -> Vec<ListedLecture> {
     rows.iter().filter(|row| row.section != ListSection::Plans).cloned().collect()
 }
 
-/// Opens "My lectures", and returns the rows of her own lectures.
+/// Opens "My lectures", and returns the rows of the user's own lectures.
 pub(crate) fn listed(tab: &mut Tab) -> Vec<ListedLecture> {
     tab.send(LectureMessage::ShowList);
     rows(tab)

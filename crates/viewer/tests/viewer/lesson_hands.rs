@@ -1,4 +1,4 @@
-//! What the student does herself: answers in the picture, wrong choices that run, practice, and the demos.
+//! What the student does themselves: answers in the picture, wrong choices that run, practice, and the demos.
 
 use ringside_lab::{Command, NodeId};
 use ringside_teaching::lesson::{DEMOS, LESSONS, Question, built_in};

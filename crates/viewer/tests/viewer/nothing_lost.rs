@@ -1,4 +1,4 @@
-//! Nothing that the user has made is lost: her run during a replay, her actions after a reload, her texts and her progress.
+//! Nothing that the user has made is lost: their run during a replay, their actions after a reload, their texts and their progress.
 
 use ringside_lab::story::Picture;
 use ringside_lab::{Command, Person};
@@ -184,7 +184,7 @@ fn every_changed_text_is_kept() {
     let edit = |tab: &mut Tab, text: &str| tab.send(ExampleMessage::Edit(text.to_owned(), 1));
     let mut tab = Browser::default().open("?text=Ann%20reads%20x");
     edit(&mut tab, "title From a link\nAnn reads x");
-    // She pastes other texts over all of it.
+    // The user pastes other texts over all of it.
     for letter in ('a'..='z').chain('A'..='Z') {
         edit(&mut tab, &format!("# {}", letter.to_string().repeat(20)));
     }

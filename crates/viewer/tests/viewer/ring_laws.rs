@@ -476,7 +476,7 @@ impl Dice {
         }
     }
 
-    /// Returns a request of any person, who has seen only her own writes, so that siblings arise.
+    /// Returns a request of any person, who has seen only their own writes, so that siblings arise.
     fn request(&mut self, key: &str) -> Command {
         let operation = self.one_of(&[
             Operation::Put,

@@ -1,4 +1,4 @@
-//! The law of the place: a new viewer that gets only the address and the tab's storage shows the same screen.
+//! The property of the place: a new viewer that gets only the address and the tab's storage shows the same screen.
 
 use std::assert_matches;
 
@@ -129,7 +129,7 @@ fn assert_equal_screens(one: &Tab, other: &Tab, when: &str) {
     assert_equal(&screen(one, has_walk), &screen(other, has_walk), &when);
 }
 
-/// Settles a tab, and checks that a new viewer shows the same. Returns that viewer's tab, or `None` if the law does not
+/// Settles a tab, and checks that a new viewer shows the same. Returns that viewer's tab, or `None` if the property does not
 /// apply: the untouched opening and a run before its first step start again, and an address needs its code.
 #[track_caller]
 pub(crate) fn reopen(tab: &mut Tab) -> Option<Tab> {
@@ -179,7 +179,7 @@ fn has_walk(tab: &Tab) -> bool {
         && tab.model().layout.view() == ViewKind::Ring
 }
 
-/// Checks the law, and that a message leads to the same screen in both tabs. Returns whether the message has started time.
+/// Checks the property, and that a message leads to the same screen in both tabs. Returns whether the message has started time.
 #[track_caller]
 pub(crate) fn assert_same_after(tab: &mut Tab, message: impl Into<Message>) -> bool {
     let message = message.into();
@@ -198,7 +198,7 @@ pub(crate) fn assert_same_after(tab: &mut Tab, message: impl Into<Message>) -> b
     has_played
 }
 
-/// Presses the remote until a guide is over, and checks the law at every press: in the middle of each step, at its end,
+/// Presses the remote until a guide is over, and checks the property at every press: in the middle of each step, at its end,
 /// and after an action of the user's own. Returns the number of presses.
 fn follow(tab: &mut Tab, is_over: impl Fn(&Tab) -> bool) -> usize {
     let mut presses = 0;

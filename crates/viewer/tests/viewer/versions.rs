@@ -303,7 +303,7 @@ fn a_read_that_finds_a_delete_names_the_sibling_that_it_misses() {
 fn a_branch_keeps_its_lane_whichever_side_writes() {
     let mut tab = written_on_both_sides();
     tab.look(ViewKind::Versions);
-    // Each person writes through a node of her own side, so the coordinator tells the branch.
+    // Each person writes through a node of their own side, so the coordinator tells the branch.
     let lanes = |tab: &Tab| {
         let ViewFrame::Versions(frame) = &tab.model().snapshot.view_frame else {
             panic!("Versions is open")

@@ -20,7 +20,7 @@ use crate::harness::{A, B, Browser, C, Tab, assert_says};
 use crate::random_user::{check_one_write, every_view_caption_agrees_with_its_picture};
 use crate::staleness::{chart, with_traffic};
 
-/// Returns the write that is shown, after checking its laws.
+/// Returns the write that is shown, after checking its properties.
 pub(crate) fn shown_write(tab: &mut Tab) -> OneWrite {
     tab.pause();
     tab.wait_until(|model| matches!(model.snapshot.view_frame, ViewFrame::OneWrite(Some(_))));

@@ -1,4 +1,4 @@
-//! A teacher's own lecture: its outline, her words, its dialogs, and its bar.
+//! A teacher's own lecture: its outline, their words, its dialogs, and its bar.
 
 mod dialogs;
 mod handout;
@@ -69,7 +69,7 @@ fn sharing_buttons(runtime: &Runtime, model: &ViewModel, class: &'static str) ->
     }
 }
 
-/// Renders "Edit" for her own lecture, and "Keep a copy" for any other.
+/// Renders "Edit" for the user's own lecture, and "Keep a copy" for any other.
 fn edit_button(runtime: &Runtime, frame: &LectureFrame) -> Html {
     if frame.is_own {
         button(runtime, "", text!("Edit"), LectureMessage::Edit)

@@ -106,7 +106,7 @@ fn keeping(runtime: &Runtime, keeping: Keeping) -> Html {
     }
 }
 
-/// Says what to do next, until the lecture shows that she knows.
+/// Says what to do next, until the lecture shows that the user knows.
 fn hint(frame: &LectureFrame, is_typing_example: bool) -> Option<&'static str> {
     let mut steps = frame.lecture.steps();
     let part = frame.lecture.parts.get(frame.stop.part);

@@ -9,7 +9,7 @@ use crate::browser::styles;
 use crate::browser::windows::{Screen, Signal};
 
 /// What only the teacher sees: menus, dialogs, notices, a lesson's card with its notes, an example's script, and the
-/// field for her words.
+/// field for their words.
 const PRIVATE: &str =
     ".bar > :not(h1), dialog, [popover], .lesson-card, .script, #caption-choices, .words-field";
 /// What Stage at rest leaves out of the other screens.

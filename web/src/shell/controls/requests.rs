@@ -33,7 +33,7 @@ pub(crate) struct RequestControls {
     traffic: Option<bool>,
     /// The number of sides of the partition, or zero.
     side_count: usize,
-    /// The key that the user had selected before she selected an operation on another key.
+    /// The key that the user had selected before they selected an operation on another key.
     previous_key: Option<String>,
     /// The request that "Why?" explains.
     shown_request: Option<RequestId>,

@@ -56,7 +56,7 @@ pub(crate) fn chart_choice(
     html! { <div class="chart-choice">{ buttons(runtime, charts.into_iter().map(choice).collect()) }</div> }
 }
 
-/// Renders strips, or the table of the nodes. If the user `is_free`, she can change limits and crash zones.
+/// Renders strips, or the table of the nodes. If the user `is_free`, they can change limits and crash zones.
 pub(crate) fn live_chart(
     chart: &ViewFrame,
     layout: &Layout,

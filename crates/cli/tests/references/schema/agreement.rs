@@ -1,4 +1,4 @@
-//! The law that the schema and the program accept the same scenarios, except for rules that a schema cannot state.
+//! The property that the schema and the program accept the same scenarios, except for rules that a schema cannot state.
 
 use std::collections::BTreeSet;
 

@@ -17,7 +17,7 @@ use crate::observers::OperationRecord;
 pub struct AnswerFrame {
     /// The operation.
     pub request: RequestId,
-    /// The coordinator, once a node has accepted the request. It is `None` if the person coordinates herself.
+    /// The coordinator, once a node has accepted the request. It is `None` if the person is their own coordinator.
     pub coordinator: Option<NodeId>,
     /// A node on the client's side of any partition, if one is known.
     pub near: Option<NodeId>,

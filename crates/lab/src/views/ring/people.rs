@@ -1,4 +1,4 @@
-//! The label of each person: her last request for a key, or the value that she knows without a request.
+//! The label of each person: their last request for a key, or the value that they know without a request.
 
 use ringside_language::text;
 use ringside_store::{Instant, Key, NodeId, Value};
@@ -10,7 +10,7 @@ use crate::lab::Lab;
 use crate::observers::OperationRecord;
 use crate::scenario::Command;
 
-/// A person is idle once another person has made this many requests in a row since hers.
+/// A person is idle once another person has made this many requests in a row since theirs.
 const REQUESTS_UNTIL_IDLE: usize = 2;
 
 /// The last use of a key by one person.
@@ -18,15 +18,15 @@ const REQUESTS_UNTIL_IDLE: usize = 2;
 pub struct LastUse {
     /// The person.
     pub person: Person,
-    /// What she did, such as `read`, or `knows`. It is empty if she knows nothing of the key.
+    /// What the person did, such as `read`, or `knows`. It is empty if the person knows nothing of the key.
     pub verb: String,
-    /// The values that she has read, has written or knows. `None` is a delete.
+    /// The values that the person has read, has written or knows. `None` is a delete.
     pub values: Vec<Option<String>>,
-    /// Whether her request has failed.
+    /// Whether the person's request has failed.
     pub has_failed: bool,
-    /// Whether she has no part in what happens now.
+    /// Whether the person has no part in what happens now.
     pub is_idle: bool,
-    /// A node that she reaches, if a partition has put her on a side.
+    /// A node that the person reaches, if a partition has put them on a side.
     pub near: Option<NodeId>,
 }
 

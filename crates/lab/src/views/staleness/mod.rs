@@ -190,7 +190,7 @@ pub fn recent_seconds_of_outcomes(lab: &Lab) -> u64 {
     lab.observers.phases.recent.covered_seconds(lab.now())
 }
 
-/// Whether each key of the traffic has always had one writer, whose writes replace all her earlier ones.
+/// Whether each key of the traffic has always had one writer, whose writes replace all the user's earlier ones.
 pub fn has_one_writer_for_each_key(lab: &Lab) -> bool {
     let later = lab.interventions().filter_map(|entry| match &entry.kind {
         EntryKind::Intervention(Intervention::Load(workload)) => workload.clone(),

@@ -1,6 +1,6 @@
 //! The texts that the user has typed, which the browser stores.
 //!
-//! The *draft* is the text that she typed last. When she begins to change another text, such as a starter or the text of
+//! The *draft* is the text that the user typed last. When the user begins to change another text, such as a starter or the text of
 //! a link, or replaces the whole text, the draft joins the earlier texts. None of those is ever dropped.
 
 use ringside_lab::format::shortened;

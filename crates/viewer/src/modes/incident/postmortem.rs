@@ -1,4 +1,4 @@
-//! The review of an incident: its evidence, what the student did, and what she has left open.
+//! The review of an incident: its evidence, what the student did, and what they have left open.
 
 use std::rc::Rc;
 

@@ -33,11 +33,11 @@ pub struct IncidentScreen {
     pub is_time_up: bool,
     /// The node that the student has logged in to.
     pub node: Option<Login>,
-    /// Whether her diagnosis is right, and the answer to it.
+    /// Whether the student's diagnosis is right, and the answer to it.
     pub diagnosis: Option<(bool, String)>,
-    /// Whether she has named the cause, and all goals are met now.
+    /// Whether the student has named the cause, and all goals are met now.
     pub is_under_control: bool,
-    /// The review, once she has asked for it.
+    /// The review, once the student has asked for it.
     pub review: Option<Postmortem>,
 }
 
@@ -198,7 +198,7 @@ fn login(
     Some(Login { node, facts, keys, tools, requests, answer: last_answer(lab) })
 }
 
-/// Words the student's last request as her client saw it, without any verdict of the observers.
+/// Words the student's last request as their client saw it, without any verdict of the observers.
 fn last_answer(lab: &Lab) -> Option<String> {
     let request = lab.frame(&Focus::default()).operation?;
     let node = request.client.node()?;

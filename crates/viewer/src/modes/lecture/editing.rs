@@ -39,7 +39,7 @@ impl OpenLecture {
             |text: &&str| matches!(change, LectureChange::AddStep) && !self.is_example(text);
         let typed_example =
             edited_text(session).filter(is_new).map(str::to_owned).map(address_of_example);
-        // The run is that of the last valid text, which lacks her latest lines.
+        // The run is that of the last valid text, which lacks the user's latest lines.
         if let Some(line) = self.mistaken_line.filter(|_| typed_example.is_some()) {
             session.notify(refusal(&text!("mend line {line} of the example first")));
             return false;
@@ -102,7 +102,7 @@ impl OpenLecture {
         draft: &mut Draft,
         change: LectureChange,
     ) -> Result<(), Notice> {
-        // These replace her run, so they are refused before they begin.
+        // These replace the user's run, so they are refused before they begin.
         if matches!(change, LectureChange::NewPart | LectureChange::AddReadyPart(_)) {
             draft.lecture.check_room_for_part().map_err(|error| refusal(&error.reason))?;
         }
@@ -157,7 +157,7 @@ impl OpenLecture {
             LectureChange::SetWords(_)
             | LectureChange::ShowDetail(..)
             | LectureChange::ToggleHighlight(_) => {
-                // These belong to the picture that she sees.
+                // These belong to the picture that the user sees.
                 let shown = Subject::of(&session.view_params());
                 if matches!(&self.shown, Shown::Step(run) if Subject::of(&run.view) != shown) {
                     self.use_view(session, draft);
@@ -329,7 +329,7 @@ fn edited_text(session: &Session) -> Option<&str> {
 fn record_now(session: &mut Session) -> Result<LectureStep, Notice> {
     session.pause_for_user();
     let mut step = record(session).map_err(|error| refusal(&error.to_string()))?;
-    // The dots of the other keys distract a class. A later step takes over what she has ticked.
+    // The dots of the other keys distract a class. A later step takes over what the user has ticked.
     change_view(&mut step, |view| {
         if !view.emphasis.hidden.contains(&RingDetail::OtherKeys) {
             view.emphasis.hidden.push(RingDetail::OtherKeys);

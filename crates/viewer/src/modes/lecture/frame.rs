@@ -20,7 +20,7 @@ pub struct LectureFrame {
     pub lecture: Rc<Lecture>,
     /// The selected or presented step.
     pub stop: Stop,
-    /// Whether it is one of the user's own, which she can edit.
+    /// Whether it is one of the user's own, which they can edit.
     pub is_own: bool,
     /// Whether the outline is open.
     pub is_editing: bool,
@@ -39,7 +39,7 @@ pub struct LectureFrame {
     pub way_back: Option<Offer>,
 }
 
-/// What the browser's storage has of one of her own lectures.
+/// What the browser's storage has of one of the user's own lectures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Keeping {
     /// The lecture as it is shown.
@@ -105,9 +105,9 @@ pub enum LectureDialog {
 pub struct ListedLecture {
     pub source: String,
     pub title: String,
-    /// One of her own lectures, unless it cannot be read.
+    /// One of the user's own lectures, unless it cannot be read.
     pub lecture: Option<Rc<Lecture>>,
-    /// When it was added to her own, in milliseconds since 1970.
+    /// When it was added to the user's own, in milliseconds since 1970.
     pub added_ms: Option<u64>,
     /// The number of steps to check, as far as that is known yet.
     pub changed_count: usize,

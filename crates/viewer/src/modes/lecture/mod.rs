@@ -1,8 +1,8 @@
 //! A teacher's own lecture: recording it, presenting it, keeping it and handing it out.
 //!
 //! The lecture stands above the guide. It gets the remote's keys first, and passes them on while a ready part has steps of
-//! its own. `session.lecture` says where the user is, and this feature follows it, also after a reload or Undo. She is
-//! *away* while the run is not that of her step.
+//! its own. `session.lecture` says where the user is, and this feature follows it, also after a reload or Undo. The user is
+//! *away* while the run is not that of their step.
 
 mod check;
 mod draft;

@@ -34,7 +34,7 @@ pub(super) struct OpenLecture {
     address: String,
     pub(super) shown: Shown,
     pub(super) play: Option<Play>,
-    /// The longest run that was left for another step. It spares the replay when she comes back.
+    /// The longest run that was left for another step. It spares the replay when the user comes back.
     longest_run: Option<Timeline>,
     /// What the present step was about when it was first shown.
     pub(super) first_subject: Option<Subject>,
@@ -50,7 +50,7 @@ pub(super) struct OpenLecture {
     pub(super) mistaken_line: Option<u32>,
 }
 
-/// The picture and the key that are shown. Her words are about these.
+/// The picture and the key that are shown. The user's words are about these.
 #[derive(PartialEq, Eq)]
 pub(super) struct Subject {
     picture: Option<Picture>,
@@ -184,7 +184,7 @@ impl OpenLecture {
         Some(Stop { part, step: parts.get(part)?.step_count() - 1 })
     }
 
-    /// Whether the run is not that of the present step. While she presents, another picture or key is a detour too.
+    /// Whether the run is not that of the present step. While the user presents, another picture or key is a detour too.
     pub(super) fn is_away(&self, session: &Session) -> bool {
         match &self.shown {
             Shown::Nothing | Shown::Broken(_) => {

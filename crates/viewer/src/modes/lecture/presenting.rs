@@ -51,7 +51,7 @@ impl OpenLecture {
         }
     }
 
-    /// Returns to the outline. A question's run stays, so that she can add it as a step.
+    /// Returns to the outline. A question's run stays, so that the user can add it as a step.
     pub(super) fn edit(&mut self, session: &mut Session) {
         if !self.is_own() {
             return;

@@ -22,7 +22,7 @@ pub(super) fn is_own(source: &str) -> bool {
     source.starts_with(OWN_PREFIX)
 }
 
-/// Returns the date in the source of one of her own lectures, in milliseconds since 1970.
+/// Returns the date in the source of one of the user's own lectures, in milliseconds since 1970.
 pub(super) fn added_ms(source: &str) -> Option<u64> {
     source.strip_prefix(OWN_PREFIX)?.parse().ok()
 }
@@ -37,7 +37,7 @@ pub(super) fn entry<'storage>(storage: &'storage Storage, source: &str) -> Optio
     storage.line(StorageKey::Lectures, source)
 }
 
-/// Returns the JSON of one of her own lectures, even if it is deleted.
+/// Returns the JSON of one of the user's own lectures, even if it is deleted.
 pub(super) fn json<'storage>(storage: &'storage Storage, source: &str) -> Option<&'storage str> {
     Some(entry(storage, source)?.trim_start_matches(DELETED))
 }
@@ -70,7 +70,7 @@ fn write(session: &mut Session, source: &str, entry: Option<String>) {
     session.emit(Effect::StoreLecture(source.to_owned(), entry));
 }
 
-/// Adds a lecture to her own unless she has an equal one, and returns its source.
+/// Adds a lecture to the user's own unless they have an equal one, and returns its source.
 pub(super) fn add(session: &mut Session, json: String) -> String {
     let storage = &session.environment.storage;
     if let Some((source, _)) = entries(storage).find(|(_, other)| *other == json) {

@@ -55,7 +55,7 @@ fn restore_challenge_look(session: &mut Session, challenge: &Challenge) {
     }
 }
 
-/// Whether the student's last command is a read, and she still waits for an answer. The workload's requests do not count.
+/// Whether the student's last command is a read, and they still wait for an answer. The workload's requests do not count.
 fn awaits_read(lab: &Lab) -> bool {
     let Some(last) = lab.commands().last().and_then(|(_, command)| command.request()) else {
         return false;
@@ -113,7 +113,7 @@ impl Lessons {
             self.has_arrived = true;
         }
         let has_moved = session.run.timeline.now().since_start() > challenge.begins_at;
-        // Versions shows what the replicas hold, which the student may take for the answer to her read.
+        // Versions shows what the replicas hold, which the student may take for the answer to their read.
         let is_reading = session.layout.view() == ViewKind::Versions && awaits_read(session.lab());
         let task = (!has_moved).then(|| translated(lesson.text.get("challenge")));
         session.guide.set_lesson_caption(
@@ -161,7 +161,7 @@ impl Lessons {
                     shared_fragment(session).ok().map(|fragment| KeptSolution { fragment, score });
                 change_course_progress(session, |progress| {
                     let record = progress.work_on(&position.name);
-                    // The teacher may have changed her challenge since the kept solution.
+                    // The teacher may have changed their challenge since the kept solution.
                     let is_better = |kept: &KeptSolution| {
                         kept.score < score && Grader::new(&lesson, &kept.fragment).is_ok()
                     };

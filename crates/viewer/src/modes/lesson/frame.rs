@@ -49,7 +49,7 @@ pub struct LessonFrame {
     pub missed_count: usize,
     /// The words and the message of the button that leads on in the course. It is `None` until the runs are over.
     pub way_on: Option<(String, Message)>,
-    /// The fragment of the student's best solution, if she has one.
+    /// The fragment of the student's best solution, if they have one.
     pub best_solution: Option<String>,
     /// The grade of the challenge, or the reason why the run can't be graded.
     pub grade: Option<Rc<Result<ChallengeGrade, ChallengeError>>>,

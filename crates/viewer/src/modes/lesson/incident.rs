@@ -1,4 +1,4 @@
-//! What the student does in an incident: she lets time pass, acts, names the cause, and opens the review.
+//! What the student does in an incident: they let time pass, act, name the cause, and open the review.
 
 use std::rc::Rc;
 
@@ -31,9 +31,10 @@ const LEAD_IN: Duration = Duration::from_secs(1);
 pub(crate) struct IncidentRecord {
     /// The diagnoses that the student has made in this tab.
     pub(crate) guesses: Vec<(Instant, Guess)>,
-    /// The run at the moment at which she took over.
+    /// The run at the moment at which the student took over.
     pub(crate) at_takeover: Option<Rc<Lab>>,
-    /// For the review, the harm so far at each second: in her run, had she done nothing, with the tempting fix, and with the sound one.
+    /// For the review, the harm so far at each second: in the student's run, had they done nothing, with the
+    /// tempting fix, and with the sound one.
     pub(crate) harm: Option<Rc<[Vec<Harm>]>>,
 }
 

@@ -110,7 +110,7 @@ impl Progress {
                     .get(self.asked_count - 1)
                     .is_some_and(|question_step| *question_step != step) =>
             {
-                // If she has gone back, the question comes again.
+                // If the student has gone back, the question comes again.
                 self.asked_count -= usize::from(step < self.question_steps[self.asked_count - 1]);
                 self.stage = None;
                 self.ask_if_due(step);

@@ -194,7 +194,7 @@ impl Quiz {
         matches!(self.progress.stage, Some(QuestionStage::Think | QuestionStage::Choose))
     }
 
-    /// Whether the student's choice is right, once she has given one as her answer.
+    /// Whether the student's choice is right, once they have given one as their answer.
     pub(super) fn is_answer_right(&self) -> Option<bool> {
         let right = self.solution.as_ref()?.answer.correct_index()?;
         self.progress.picked_choice.filter(|_| !self.is_asking()).map(|picked| picked == right)

@@ -102,7 +102,7 @@ impl Lessons {
             (Some(QuestionStage::Choose), Some((question, choice))) => {
                 self.replay_to_question(session, lesson, &run.with_choice(question, choice));
             }
-            // She goes on without another try, so the right choice is played.
+            // The student goes on without another try, so the right choice is played.
             (Some(QuestionStage::Explain), Some(_)) => self.try_again(session),
             _ => {}
         }

@@ -12,7 +12,7 @@ use crate::message::{PendingChoice, PuzzleMessage};
 /// A position, as the app draws it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Board {
-    /// The people, each with her name and her requests.
+    /// The people, each with the player's name and their requests.
     pub people: Vec<(String, Vec<BoardRequest>)>,
     /// The nodes.
     pub nodes: Vec<BoardNode>,

@@ -42,7 +42,7 @@ pub struct UnitCard {
     pub kind: String,
     /// The title.
     pub title: String,
-    /// What the student has achieved, if she has begun.
+    /// What the student has achieved, if they have begun.
     pub result: Option<String>,
     /// Whether the unit is done.
     pub is_done: bool,
@@ -52,7 +52,7 @@ pub struct UnitCard {
     pub is_puzzle: bool,
     /// The way to a lesson's challenge.
     pub challenge: Option<Action>,
-    /// The way to hand in what she has solved.
+    /// The way to hand in what the player has solved.
     pub hand_in: Option<Action>,
     /// The way to the summary of a finished lesson, or to the moves of a solved puzzle.
     pub summary: Option<Action>,

@@ -61,7 +61,7 @@ pub struct Table {
     pub actions: Vec<Action>,
     /// The claim that it cannot be done, or the reasons for it while the player picks one.
     pub claims: Vec<Action>,
-    /// The engineer's brief and her settings.
+    /// The engineer's brief and their settings.
     pub design: Option<(&'static Brief, Design)>,
     /// What the model checker has checked, after a right claim.
     pub scope: Option<Scope>,

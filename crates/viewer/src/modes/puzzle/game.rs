@@ -1,4 +1,4 @@
-//! A puzzle in which the player is the network: her moves, her claim, and the model checker's help.
+//! A puzzle in which the player is the network: their moves, their claim, and the model checker's help.
 
 use ringside_lab::model_checking::{Limits, Replay, RunStep, Solvability, Solver, Standing};
 use ringside_teaching::example::{PuzzleTexts, TypedPuzzle};

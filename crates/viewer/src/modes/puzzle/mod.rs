@@ -65,7 +65,7 @@ pub struct Puzzles {
     /// The address that `screen` was opened for.
     address: Option<String>,
     screen: Screen,
-    /// The level that the player has left for its run or its lesson, as she left it.
+    /// The level that the player has left for its run or its lesson, as they left it.
     parked: Screen,
     /// Whether the player has asked for that run or lesson, which has not opened yet.
     is_leaving: bool,
@@ -189,7 +189,7 @@ impl Puzzles {
         }
     }
 
-    /// Closes the screen. If the player has left for a run or a lesson, keeps her level and offers the way back.
+    /// Closes the screen. If the player has left for a run or a lesson, keeps their level and offers the way back.
     fn close(&mut self, session: &mut Session) {
         let screen = std::mem::take(&mut self.screen);
         if std::mem::take(&mut self.is_leaving) && self.address.is_some() {

@@ -89,7 +89,7 @@ impl ModelCheck {
         self.attack.as_ref().is_some_and(|attack| attack.first_open().is_none())
     }
 
-    /// Returns the engineer's solution, once her design has withstood the attack.
+    /// Returns the engineer's solution, once their design has withstood the attack.
     pub(super) fn solution(&self) -> Option<Solution> {
         let Subject::Design(.., design) = self.subject else { return None };
         self.has_withstood().then(|| Solution::of_design(design).with_hint(self.has_taken_hint))

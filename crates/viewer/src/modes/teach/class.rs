@@ -23,7 +23,7 @@ pub(super) struct ClassGrading {
     items: Vec<Item>,
     /// What the items hold, in words.
     contents: Option<String>,
-    /// The texts that were pasted for single students, each with her name and her first file.
+    /// The texts that were pasted for single students, each with the student's name and their first file.
     pasted: Vec<(String, String, String)>,
     /// The students in each of [`Layout::ALL`].
     classes: [Class; 4],

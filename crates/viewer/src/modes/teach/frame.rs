@@ -84,29 +84,29 @@ pub struct Question {
 /// One student.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GradeRow {
-    /// Her place in the order of the files.
+    /// The student's place in the order of the files.
     pub index: usize,
-    /// Her name.
+    /// The student's name.
     pub name: String,
-    /// The name in her link, if it is not that of the row.
+    /// The name in the student's link, if it is not that of the row.
     pub signed: Option<String>,
-    /// Whether she passes, or `None` if no link could be graded.
+    /// Whether the student passes, or `None` if no link could be graded.
     pub passes: Option<bool>,
     /// The result in a word or two.
     pub result: &'static str,
-    /// The reason for a failure, or else her score.
+    /// The reason for a failure, or else the student's score.
     pub reason: String,
-    /// Each goal that she has missed, with what she was told about it.
+    /// Each goal that the student has missed, with what they were told about it.
     pub missed: Vec<(String, Option<String>)>,
-    /// The sentence about her unread files, if she does not pass.
+    /// The sentence about the student's unread files, if they do not pass.
     pub unread: Option<String>,
-    /// The text that she has handed in.
+    /// The text that the student has handed in.
     pub text: String,
-    /// How her file was read, if it can be read in another way.
+    /// How the student's file was read, if it can be read in another way.
     pub doubt: Option<String>,
-    /// Her files.
+    /// The student's files.
     pub files: String,
-    /// The fragments of her links, the best first. They open in this app, whatever host the links name.
+    /// The fragments of the student's links, the best first. They open in this app, whatever host the links name.
     pub fragments: Vec<String>,
 }
 
@@ -163,7 +163,7 @@ pub(super) fn rows(grades: &[Grade], homework: &str, catalogue: &Catalogue) -> V
     rows
 }
 
-/// Returns the fragment of a student's link without her name, which the browser would keep in its history.
+/// Returns the fragment of a student's link without their name, which the browser would keep in its history.
 fn watch_fragment(link: &str) -> String {
     let link = clean_link(link);
     let run = link.split('?').next().unwrap_or_default();

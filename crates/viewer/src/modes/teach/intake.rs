@@ -76,7 +76,7 @@ impl Intake {
         Ok(None)
     }
 
-    /// Refuses the class's archive. Among other files, it may be a student's, and costs only her row.
+    /// Refuses the class's archive. Among other files, it may be a student's, and costs only their row.
     fn refuse_archive(&mut self, name: &str, reason: &dyn Display) -> Result<(), UnreadableFile> {
         self.unpacked.clear();
         self.files.push(Item::unreadable(Path::new(name), &reason.to_string()));

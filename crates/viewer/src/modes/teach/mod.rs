@@ -47,7 +47,7 @@ pub struct Catalogue {
     pub built_in: Vec<Arc<Lesson>>,
     /// The lessons of the teacher's own files, the latest first.
     pub own: Vec<Arc<Lesson>>,
-    /// The levels of the puzzles, as she has typed them.
+    /// The levels of the puzzles, as the teacher has typed them.
     pub levels: String,
 }
 
@@ -134,7 +134,7 @@ impl Feature for Teach {
                 self.worksheet = None;
             }
             TeachMessage::AddFiles(files) => {
-                // One of them may be a new version of her lesson.
+                // One of them may be a new version of the teacher's lesson.
                 self.worksheet = None;
                 session.effects.extend(self.class.add_files(files, &mut self.catalogue));
                 if !session.guide.is_grading_class() {

@@ -157,7 +157,7 @@ impl Feature for Settings {
     fn on_worker_answer(&mut self, session: &mut Session, answer: &[u8]) {
         let (number, content): (u32, FileContent) = decode(answer);
         let Some(job) = self.reading.take_if(|_| number == self.job_count) else { return };
-        // After any other error, the user can still answer the question, or correct her last answer.
+        // After any other error, the user can still answer the question, or correct their last answer.
         if let Err(error) = &content.legs
             && error.setting.is_none()
             && job.answers.is_empty()

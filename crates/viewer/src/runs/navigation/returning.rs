@@ -12,7 +12,7 @@ use crate::state::view_params::ViewParams;
 use crate::views::cases::spec::CaseMessage;
 use crate::views::versions::spec::VersionsMessage;
 
-/// Shows a view as the user has left it, with her place in its guide and the way back from its case.
+/// Shows a view as the user has left it, with their place in its guide and the way back from its case.
 pub(crate) fn return_to_view(session: &mut Session, view: ViewParams) {
     if let Some(way_back) = &view.way_back {
         session.post(CaseMessage::Resume(way_back.clone()));

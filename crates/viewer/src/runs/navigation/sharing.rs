@@ -32,7 +32,7 @@ pub(crate) fn hand_in_run(session: &mut Session) {
     hand_in(session, fragment);
 }
 
-/// Like [`copy_fragment`], with the student's name in the link if she has typed one.
+/// Like [`copy_fragment`], with the student's name in the link if they have typed one.
 pub(crate) fn hand_in(session: &mut Session, fragment: Result<String, LinkError>) {
     let name = session.environment.storage.get(StorageKey::Student).unwrap_or_default().trim();
     let name = Some(name).filter(|name| !name.is_empty());

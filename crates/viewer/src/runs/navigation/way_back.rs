@@ -27,7 +27,7 @@ pub(super) fn return_to_guide(session: &mut Session) {
     }
 }
 
-/// The steps of the tour are the user's own actions, so this returns to the state before her other actions.
+/// The steps of the tour are the user's own actions, so this returns to the state before their other actions.
 fn return_to_tour(session: &mut Session, step: TourStep) {
     let place = Some(Place::from(Step::Tour(step)));
     let states = session.undo.entries(Direction::Undo).map(|entry| &entry.state);
@@ -35,14 +35,14 @@ fn return_to_tour(session: &mut Session, step: TourStep) {
     let state = states.find(|state| state.view.place == place).cloned();
     drop(states);
     let Some(state) = state else {
-        // The address alone does not say which commands were hers.
+        // The address alone does not say which commands were the user's.
         return open_tour(session, step.part.unwrap_or_default());
     };
     session.record_action(EntryKind::Run);
     session.return_to(&state);
     session.complete_replay();
     session.run.timeline.seek(session.run.timeline.furthest());
-    // A request that she had selected in the past is not the step's.
+    // A request that the user had selected in the past is not the step's.
     session.selection.operation = None;
     session.notify(Notice::undoable(if session.lecture.is_some() {
         text!("The lecture continues in the run without your changes.")

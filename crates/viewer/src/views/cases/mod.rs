@@ -22,7 +22,7 @@ use crate::state::selection::Selection;
 use crate::state::view::ViewKind;
 use crate::state::view_params::WayBackParams;
 
-/// What the user saw before she opened a case.
+/// What the user saw before they opened a case.
 #[derive(Debug)]
 struct WayBack {
     layout: Layout,
@@ -188,7 +188,7 @@ impl Feature for Cases {
         self.visit.take_if(|_| change != Change::Seek);
     }
 
-    /// Forgets the way back once the user has turned to another key, or has gone back by herself.
+    /// Forgets the way back once the user has turned to another key, or has gone back by themselves.
     fn update(&mut self, session: &mut Session) {
         if let Some(way_back) =
             self.before_column.take().filter(|_| !session.layout.shows_all_keys())

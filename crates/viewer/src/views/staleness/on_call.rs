@@ -99,7 +99,7 @@ fn own_marks(lab: &Lab) -> Vec<Mark> {
 }
 
 /// Sets each kind of harm in a run beside that of doing nothing and of two fixes, under the fault, the alert and
-/// the student's actions. The figures count from her takeover.
+/// the student's actions. The figures count from the student's takeover.
 pub(crate) fn harm_chart(
     lab: &Lab,
     at_takeover: &Lab,

@@ -43,7 +43,7 @@ pub(crate) fn all_keys(tab: &Tab) -> Rc<AllKeysFrame> {
     }
 }
 
-/// Plays for some time, pauses, and checks the laws.
+/// Plays for some time, pauses, and checks the properties.
 pub(crate) fn watch(tab: &mut Tab, virtual_ms: u64) {
     tab.play_for_ms(virtual_ms);
     tab.wait_ms(100);

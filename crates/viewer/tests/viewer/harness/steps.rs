@@ -1,4 +1,4 @@
-//! What a user does in a tab, and what she sees there.
+//! What a user does in a tab, and what they see there.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! What the random user can do, and what can happen to her browser.
+//! What the random user can do, and what can happen to their browser.
 
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
@@ -35,7 +35,7 @@ use crate::harness::Tab;
 pub(super) const SCENARIOS: [&str; 5] =
     ["healthy", "partition", "lecture-cart", "sloppy-quorum", "failed-write"];
 
-/// Values that a teacher types: short ones that she repeats, lists, long ones, numbers, and other scripts.
+/// Values that a teacher types: short ones that they repeat, lists, long ones, numbers, and other scripts.
 const VALUES: [&str; 10] = [
     "milk",
     "blue",

@@ -1,4 +1,4 @@
-//! The law about captions: it reads the words as a student would, and looks each claim up in the cluster.
+//! The property about captions: it reads the words as a student would, and looks each claim up in the cluster.
 
 use ringside_lab::format::{short_key, short_value};
 use ringside_lab::frame::{Frame, KeyFrame, OperationFrame, VersionFrame};
@@ -182,7 +182,7 @@ impl Claims<'_> {
         Some(if text.ends_with(" succeeds.") || text.ends_with(" fails.") {
             text == format!("{whose} {verb} {}.", if outcome.ok { "succeeds" } else { "fails" })
         } else if text.starts_with(&format!("{whose} write succeeds after ")) {
-            // Another law checks the time.
+            // Another property checks the time.
             outcome.ok && !is_read
         } else if text.ends_with(" gets no answer.") {
             outcome.description.starts_with("no answer")

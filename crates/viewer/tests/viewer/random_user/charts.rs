@@ -1,4 +1,4 @@
-//! The laws of the charts: their labels can be read and are true, and their captions agree with them.
+//! The properties of the charts: their labels can be read and are true, and their captions agree with them.
 
 use ringside_lab::fault_history::faults_at;
 use ringside_lab::format::{capitalised, share_beside_limit};

@@ -1,4 +1,4 @@
-//! The laws about the labels around the picture: the people, the counts and the times. They read the words on the screen,
+//! The properties about the labels around the picture: the people, the counts and the times. They read the words on the screen,
 //! and look them up in the journal.
 
 use ringside_lab::format::share_beside_limit;

@@ -1,4 +1,4 @@
-//! The laws that hold after each step of a visit. They compare the view with the run, not with the viewer's own state.
+//! The properties that hold after each step of a visit. They compare the view with the run, not with the viewer's own state.
 
 use ringside_lab::format::short_key;
 use ringside_lab::frame;
@@ -13,7 +13,7 @@ use ringside_viewer::{Chunk, Message, Timer, ViewFrame, ViewModel};
 use super::actions::Action;
 use crate::harness::{Browser, Tab};
 
-/// What the laws need to know about the tab before a step.
+/// What the properties need to know about the tab before a step.
 pub(super) struct Before {
     was_paused: bool,
     wanted_frame: bool,
@@ -42,7 +42,7 @@ impl Before {
     }
 }
 
-/// What the laws remember from step to step.
+/// What the properties remember from step to step.
 #[derive(Default)]
 pub(super) struct Laws {
     /// The last URL that was opened in another tab, and the moment that it showed there.
@@ -58,7 +58,7 @@ impl Laws {
         self.check_screen(before, action, tab);
     }
 
-    /// Checks all laws but the one that replays the run from its address.
+    /// Checks all properties but the one that replays the run from its address.
     pub(super) fn check_screen(&mut self, before: &Before, action: &Action, tab: &Tab) {
         a_reload_keeps_the_run(before, action, tab);
         a_paused_viewer_asks_for_no_frame(before, action, tab);

@@ -1,4 +1,4 @@
-//! A random user records a lecture. Each step must show what she saw, on every way that leads to it.
+//! A random user records a lecture. Each step must show what the user saw, on every way that leads to it.
 
 use proptest::prelude::*;
 use ringside_lab::story::Percentile;

@@ -1,4 +1,4 @@
-//! The laws that link the views: they have one subject, the tiles tell the truth, and every view answers a request.
+//! The properties that link the views: they have one subject, the tiles tell the truth, and every view answers a request.
 
 use std::collections::BTreeSet;
 
@@ -104,7 +104,7 @@ fn the_caption_states_the_outcome(model: &ViewModel, lab: &Lab) {
         words.iter().any(|word| caption.headline.contains(word)),
         "{caption:?} after {outcome:?}"
     );
-    // Another law checks the details of the ring's sentence.
+    // Another property checks the details of the ring's sentence.
     assert_eq!(caption.headline, snapshot.ring.caption.headline);
 }
 

@@ -1,4 +1,4 @@
-//! A random user: whatever she does, in whatever order parts and answers arrive, nothing panics and the laws hold.
+//! A random user: whatever they do, in whatever order parts and answers arrive, nothing panics and the properties hold.
 
 mod actions;
 mod all_keys;
@@ -48,7 +48,7 @@ fn visit(fragment: &str, is_fixed_speed: bool, reduced_motion: bool, actions: &[
         "{fragment}"
     );
     let mut laws = Laws::default();
-    // Last, she pauses and everything that is on its way arrives, so that every visit ends with a saved URL.
+    // Last, the user pauses and everything that is on its way arrives, so that every visit ends with a saved URL.
     for action in actions.iter().chain([&Action::Settle]) {
         let before = laws::Before::of(&tab);
         action.perform(&mut tab);

@@ -1,4 +1,4 @@
-//! The laws of the inconsistency window: what is drawn agrees with the oracle and the disks of a second run.
+//! The properties of the inconsistency window: what is drawn agrees with the oracle and the disks of a second run.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! Two things at once: the laws hold for every ordered pair of actions under traffic.
+//! Two things at once: the properties hold for every ordered pair of actions under traffic.
 
 use std::panic::catch_unwind;
 

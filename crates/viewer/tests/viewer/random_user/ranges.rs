@@ -1,4 +1,4 @@
-//! The law about "Ranges": its bars agree with its ranges, and its caption with its bars.
+//! The property about "Ranges": its bars agree with its ranges, and its caption with its bars.
 
 use std::collections::BTreeSet;
 

@@ -39,7 +39,7 @@ enum Move {
 fn made(tab: &mut Tab) -> Made {
     settle(tab);
     let snapshot = tab.model().snapshot.clone();
-    // Time that has only passed is nothing that she made.
+    // Time that has only passed is nothing that the user made.
     let scenario = Scenario {
         saved_at: None,
         story: None,
@@ -136,7 +136,7 @@ fn perform(tab: &mut Tab, moves: &[Move]) -> Vec<Made> {
 
 fn assert_undo_and_redo_pass_all_states(mut tab: Tab, moves: &[Move]) {
     let mut expected = perform(&mut tab, moves);
-    // Redo shows an action, even if she had gone back to before it.
+    // Redo shows an action, even if the user had gone back to before it.
     let is_rewound = |tab: &Tab| tab.now() < tab.model().snapshot.position.furthest;
     let moment =
         |tab: &Tab| -> Option<(Instant, String)> { (!is_rewound(tab)).then(|| tab.moment()) };

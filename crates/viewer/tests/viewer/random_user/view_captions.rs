@@ -1,4 +1,4 @@
-//! The law about the captions of the views other than the ring. It looks each claim up in the picture and the figures
+//! The property about the captions of the views other than the ring. It looks each claim up in the picture and the figures
 //! beside the caption, or in the cluster.
 
 use ringside_lab::format::moment;
@@ -21,12 +21,12 @@ use super::charts::{of_nodes, of_over_time, of_slos};
 use super::one_write::{of_one_write, of_windows};
 use super::ranges::of_ranges;
 
-/// Asserts that the law knows the headline, and that neither line is untrue.
+/// Asserts that the property knows the headline, and that neither line is untrue.
 #[track_caller]
 pub(crate) fn every_view_caption_agrees_with_its_picture(model: &ViewModel) {
     let snapshot = &*model.snapshot;
     let caption = &snapshot.caption;
-    // The ring's caption has its own law. During a seek, the snapshot may be of another view than the open one.
+    // The ring's caption has its own property. During a seek, the snapshot may be of another view than the open one.
     if *caption == snapshot.ring.caption || model.seeking.is_some() {
         return;
     }
@@ -42,7 +42,7 @@ pub(crate) fn every_view_caption_agrees_with_its_picture(model: &ViewModel) {
         ViewFrame::States(frame) => of_states(text, frame),
         ViewFrame::Gossip(frame) => of_gossip(text, frame),
         ViewFrame::Ranges(frame) => of_ranges(text, frame, snapshot),
-        // Its law needs the run: see `all_keys/captions.rs`.
+        // Its property needs the run: see `all_keys/captions.rs`.
         ViewFrame::AllKeys(_) => Some(true),
         ViewFrame::Merkle(frame) => of_merkle(text, frame, snapshot),
         ViewFrame::Twins(frame) => of_twins(text, frame),
@@ -277,7 +277,7 @@ fn of_merkle(text: &str, frame: &MerkleFrame, snapshot: &Snapshot) -> Option<boo
         {
             are_ends(ends)
         } else if let Some([one, other, _]) = parts(text, "* and * differ in *") {
-            // Another law checks the count.
+            // Another property checks the count.
             are_ends([one, other]) && frame.do_roots_differ()
         } else if let Some(ends) = parts(text, "* and * compare the roots: different.") {
             are_ends(ends) && trees.root().differed == Some(true)

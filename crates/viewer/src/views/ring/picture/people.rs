@@ -27,25 +27,25 @@ const MAX_PEOPLE: usize = 3;
 /// The distance by which a text that does not fit below its person may move.
 const NOTE_REACH: f64 = 30.0;
 
-/// A person with her place.
+/// A person with their place.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PlacedPerson {
-    /// Her name.
+    /// The person's name.
     pub name: String,
     /// The person, or `None` for a client of the workload.
     pub person: Option<Person>,
-    /// The index of her side, which is zero without a partition.
+    /// The index of the person's side, which is zero without a partition.
     pub side: usize,
-    /// The area of her figure and her name.
+    /// The area of the person's figure and their name.
     pub area: Rect,
-    /// The shown request, if it is hers.
+    /// The shown request, if it is the person's.
     pub request: Option<RequestId>,
-    /// The area of her figure and all her texts.
+    /// The area of the person's figure and all their texts.
     pub(super) outline: Rect,
 }
 
 impl PlacedPerson {
-    /// Returns the area of her head and shoulders.
+    /// Returns the area of the person's head and shoulders.
     pub fn figure(&self) -> Rect {
         Rect::square(
             self.area.centre.moved(0.0, (FIGURE_SIZE - self.area.height) / 2.0),
@@ -53,24 +53,24 @@ impl PlacedPerson {
         )
     }
 
-    /// Returns the area that she usually needs for her figure and her texts.
+    /// Returns the area that the person usually needs for their figure and their texts.
     pub(super) fn room(&self) -> Rect {
         let drop = (USUAL_SIZE.height - self.area.height) / 2.0;
         Rect::new(self.area.centre.moved(0.0, drop), USUAL_SIZE.width, USUAL_SIZE.height)
     }
 
-    /// Returns the name by which she is highlighted, which is the same in all languages.
+    /// Returns the name by which the person is highlighted, which is the same in all languages.
     fn highlight_name(&self) -> String {
         self.person.map_or_else(|| "client".to_owned(), Person::name)
     }
 
-    /// Returns the area of her name, below the figure.
+    /// Returns the area of the person's name, below the figure.
     fn name_line(&self) -> Rect {
         let centre = self.figure().centre.moved(0.0, f64::midpoint(FIGURE_SIZE, LINE_HEIGHT) + 0.5);
         Rect::new(centre, self.area.width, LINE_HEIGHT - 2.0)
     }
 
-    /// Returns the part of a route from her figure that is clear of the figure and the texts.
+    /// Returns the part of a route from the person's figure that is clear of the figure and the texts.
     pub(super) fn clear_part(&self, route: Curve) -> Curve {
         let figure = self.figure();
         let is_covered = |point: Point| {
@@ -152,8 +152,8 @@ pub(super) fn reach_between_people(around: Rect, centre: Point) -> f64 {
 }
 
 impl RingLayout {
-    /// Gives each person her own corner. If no line of a partition can run between those corners, a person moves to a place on
-    /// her side. If there is none, the sides are numbered.
+    /// Gives each person their own corner. If no line of a partition can run between those corners, a person moves to a place on
+    /// their side. If there is none, the sides are numbered.
     pub(super) fn place_people(&mut self, input: &LayoutInput<'_>) {
         self.people = input.person.map_or_default(|next| cast(input, next, self.ring.centre));
         if let Some(boundary) = self.space.boundary.take() {
@@ -179,7 +179,7 @@ impl RingLayout {
     fn try_to_place_people(&mut self) -> bool {
         let mut places: Vec<Option<Rect>> = self.places().into_iter().map(Some).collect();
         let mut areas = vec![None; self.people.len()];
-        // First everybody tries her own place, then a place with room for her texts, and then any.
+        // First everybody tries the person's own place, then a place with room for their texts, and then any.
         for round in 0..3 {
             for (person, area) in
                 self.people.iter().zip(&mut areas).filter(|(_, area)| area.is_none())
@@ -215,7 +215,7 @@ impl RingLayout {
         let room = self.space.room();
         let is_narrow = room.width < LEAST_WIDTH_WITH_SIDES;
         let outermost = (room.width - LEAST_SIZE.width) / 2.0 - 2.0;
-        // She stands as far from the edge as her texts need, but not nearer to the ring than her figure allows.
+        // The person stands as far from the edge as their texts need, but not nearer to the ring than their figure allows.
         let x = (self.rim().radius + 175.0).min(outermost - if is_narrow { 48.0 } else { 62.0 });
         let x = x.max(self.rim().radius + 20.0).min(outermost);
         let top = (LEAST_SIZE.height - room.height) / 2.0 + 2.0;
@@ -267,7 +267,7 @@ impl RingPicture<'_> {
         self.layout.people = people;
     }
 
-    /// Draws what a person has last asked, or what she knows.
+    /// Draws what a person has last asked, or what they know.
     fn draw_last_use(&mut self, person: &mut PlacedPerson, others: &[Rect]) {
         let mut uses = self.ring.people.iter();
         let last = uses.find(|last| Some(last.person) == person.person && !last.verb.is_empty());
@@ -284,7 +284,7 @@ impl RingPicture<'_> {
         }
     }
 
-    /// Draws a person's name with a verb and its values. In little room, her name and the marks of the values stay.
+    /// Draws a person's name with a verb and its values. In little room, the person's name and the marks of the values stay.
     fn draw_deed(
         &mut self,
         person: &mut PlacedPerson,
@@ -352,7 +352,7 @@ impl RingPicture<'_> {
         self.draw_wait(person, answer, placing);
     }
 
-    /// Says below a person how long she has waited, and how long she did before R or W changed.
+    /// Says below a person how long they have waited, and how long they did before R or W changed.
     fn draw_wait(&mut self, person: &mut PlacedPerson, answer: &AnswerFrame, placing: Placing<'_>) {
         let Some(wait) = &answer.wait else { return };
         let time = format::wait(wait.time);

@@ -87,7 +87,8 @@ impl RingLayout {
         cheapest(curves, &cost)
     }
 
-    /// Returns the way from a person to a node. It bends around other people, who would otherwise seem to relay her request.
+    /// Returns the way from a person to a node. It bends around other people, who would otherwise seem to relay the
+    /// person's request.
     fn route_from_person(
         &self,
         person: &PlacedPerson,
@@ -113,7 +114,7 @@ impl RingLayout {
             costs.sum::<f64>()
                 + self.cost_of_obstacles(curve, [node, node], person.side == node.side)
         };
-        // The bend does not depend on her texts, which change when the answer arrives.
+        // The bend does not depend on the person's texts, which change when the answer arrives.
         let curves = control_points.map(|point| Curve([from, point, node.edge_towards(point)]));
         person.clear_part(cheapest(curves, &cost))
     }

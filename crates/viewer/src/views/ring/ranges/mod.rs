@@ -133,7 +133,7 @@ pub struct Ranges {
 
 impl Ranges {
     /// Returns the handover of `change`, or `None` if the present ring should be shown instead. If the user has not chosen
-    /// between the two, the handover is shown until her next request, or under traffic until her next action.
+    /// between the two, the handover is shown until their next request, or under traffic until their next action.
     fn handover_to_show(
         &mut self,
         session: &Session,

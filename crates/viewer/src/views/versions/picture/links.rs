@@ -60,7 +60,7 @@ impl Cards<'_> {
             .filter_map(|(version, centre)| Some((*centre, self.frame.describe_reader(*version)?)))
     }
 
-    /// Returns the place of the reader, if she has read only cards of the last column and has room to their right.
+    /// Returns the place of the reader, if they have read only cards of the last column and have room to their right.
     pub(super) fn reader_place(&self) -> Option<Point> {
         let last_x = self.positions.last()?.1.x;
         let centres: Vec<Point> = self.read_cards().map(|(centre, _)| centre).collect();
@@ -74,7 +74,7 @@ impl Cards<'_> {
         .then(|| Point::new(last_x + self.width() / 2.0 + 0.6 * READER_WIDTH, y - 10.0))
     }
 
-    /// Draws the last reader, with an arrow from each version that she got.
+    /// Draws the last reader, with an arrow from each version that they got.
     pub(super) fn draw_reader(&self, scene: &mut Scene) {
         let Some((at, (_, words))) = self.reader_place().zip(self.read_cards().next()) else {
             return;
@@ -87,7 +87,7 @@ impl Cards<'_> {
         scene.text(Text::note(Point::new(0.0, 27.0), words).strong());
         for (centre, _) in self.read_cards() {
             let start = centre.moved(self.width() / 2.0 + 3.0 - at.x, -at.y);
-            // An arrow from below ends at her name.
+            // An arrow from below ends at the user's name.
             let tip =
                 if start.y > 50.0 { Point::new(-8.0, 40.0) } else { origin.stepped(start, 23.0) };
             scene.line(Paint::Uncounted, start, tip.stepped(start, 6.0));

@@ -283,7 +283,7 @@ impl Cards<'_> {
             scene.text(line(second, 21.0));
         }
         let node = version.dot.actor.node;
-        // A person who talks to the replicas herself is her own coordinator.
+        // A person who talks to the replicas themselves is their own coordinator.
         let own_coordinator = Person::of_node(node);
         let coordinator = own_coordinator.map_or_else(|| text!("via {node}"), Person::name);
         let label = version

@@ -1,4 +1,4 @@
-//! The law of the band. In a copy of the run, it reads and writes a key of a range through each side.
+//! The property of the band. In a copy of the run, it reads and writes a key of a range through each side.
 
 use ringside_lab::faults::Fault;
 use ringside_lab::scenario::{LatencyModel, Service, Workload};

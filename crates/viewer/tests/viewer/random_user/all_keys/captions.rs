@@ -1,6 +1,6 @@
 //! The claim of each sentence in the caption of "All keys". An unknown sentence fails.
 //!
-//! The band has its own law, so a sentence about a quorum counts the replicas that a coordinator reaches.
+//! The band has its own property, so a sentence about a quorum counts the replicas that a coordinator reaches.
 
 mod repairs;
 
@@ -448,7 +448,7 @@ impl Claims<'_> {
         })
     }
 
-    /// Checks the present figure in a headline of "Over time". The chart's own law checks the rest of that caption.
+    /// Checks the present figure in a headline of "Over time". The chart's own property checks the rest of that caption.
     fn of_over_time(&self, headline: &str) -> Option<bool> {
         let phase = &self.phase;
         if headline == "Measuring …" {

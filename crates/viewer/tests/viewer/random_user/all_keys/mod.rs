@@ -1,4 +1,4 @@
-//! The laws of "All keys". They replay the run, and compare the picture with its journal, with the nodes' disks, and
+//! The properties of "All keys". They replay the run, and compare the picture with its journal, with the nodes' disks, and
 //! with test requests.
 
 mod band;
