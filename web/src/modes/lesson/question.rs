@@ -77,7 +77,7 @@ pub(super) fn question(
             <div class="lesson-buttons" data-repeats="">
                 <button type="submit" id={NEXT_ID} class="primary" disabled={needs_pick}>{ word }</button>
                 if stage != QuestionStage::Await && model.steps.has(false) {
-                    <button type="button" class="lesson-back" onclick={on_step(runtime, model, false)}>{ text!("Back") }</button>
+                    <button type="button" class="lesson-back" onclick={on_step(runtime, &model, false)}>{ text!("Back") }</button>
                 }
             </div>
         </form>
