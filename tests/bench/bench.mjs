@@ -1,6 +1,6 @@
 // Benchmark of the app in Chromium: work per frame, long tasks, seeks, memory, and the first paint.
 //
-//   node bench/bench.mjs --ringside PATH [--minutes 90] [--beside SITE] [--only first|frames|views|keys|motions|puzzles|lectures|ten|clicks]
+//   node bench/bench.mjs --ringside PATH [--minutes 90] [--beside SITE] [--only first|frames|views|keys|motions|puzzles|lectures|window|ten|clicks]
 //
 // prints one JSON object; `cargo xtask bench --browser` runs it and makes the table. With `--beside`, the frames, the
 // seeks and the clicks are also measured in the site of that folder, in turns.
@@ -11,7 +11,7 @@ import { parseArgs } from 'node:util';
 import { headless } from '../browser/headless.mjs';
 import { answerFrom } from '../browser/server.mjs';
 import { everyClick } from './clicks.mjs';
-import { lectures } from './lectures.mjs';
+import { lectures, secondWindow } from './lectures.mjs';
 import { SNAPSHOT_MARK, framesOf, quantile } from './trace.mjs';
 
 const { values: options } = parseArgs({
@@ -470,6 +470,7 @@ const MEASURES = {
   motions,
   puzzles,
   lectures,
+  window: secondWindow,
   ten: (browser, base) => inTurns(base, (site) => tenMinutes(browser, site), sumUpTenMinutes),
   clicks,
 };

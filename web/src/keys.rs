@@ -301,7 +301,7 @@ const TABLE: &[Row] = &[
     ),
     stage(
         &["F5"],
-        label!("restart the story (the start button of a remote)"),
+        label!("present the open lecture, or restart the story (the start button of a remote)"),
         &[("F5", Shortcut::TellStory)],
     ),
     help_only(&["Tab", "Shift Tab"], label!("next or previous control")),

@@ -10,8 +10,10 @@ use web_sys::{Element, KeyboardEvent};
 use yew::{hook, use_effect_with};
 
 use crate::keys;
+use crate::modes::lecture::FIRST_LETTERS;
 use crate::runtime::Runtime;
 use crate::shell::focus_view;
+use crate::widgets::focus;
 
 /// Sends the shortcut of each key: of single keys unless they are switched off, and of letters with Alt.
 #[hook]
@@ -85,7 +87,9 @@ fn press(event: &KeyboardEvent, runtime: &Runtime, led: bool) {
         return;
     }
     let key = letter.unwrap_or_else(|| event.key());
-    let on_stage = if model.stage.is_on() { keys::stage_shortcut(&key) } else { None };
+    let has_start_button = key == "F5" && model.snapshot.lecture.is_some();
+    let on_stage =
+        if model.stage.is_on() || has_start_button { keys::stage_shortcut(&key) } else { None };
     let Some(shortcut) = on_stage.or_else(|| keys::global_shortcut(&key, event.shift_key())) else {
         return;
     };
@@ -96,6 +100,11 @@ fn press(event: &KeyboardEvent, runtime: &Runtime, led: bool) {
     runtime.send(shortcut);
     if matches!(shortcut, Shortcut::ShowView(_) | Shortcut::ToggleRanges) {
         focus_view();
+    }
+    let added_count =
+        |model: &ViewModel| model.snapshot.lecture.as_ref().map(|lecture| lecture.added_count);
+    if shortcut == Shortcut::AddStep && added_count(&runtime.model()) != added_count(&model) {
+        focus(gloo::utils::document().get_element_by_id(FIRST_LETTERS));
     }
 }
 
@@ -133,6 +142,9 @@ fn is_taken(event: &KeyboardEvent, model: &ViewModel, led: bool) -> bool {
     let Some(target) = event.target().and_then(|target| target.dyn_into::<Element>().ok()) else {
         return false;
     };
+    if event.key() == "F5" && model.snapshot.lecture.is_some() {
+        return false;
+    }
     // The browser closes an open menu with Escape, even while the menu's button has the focus.
     let open_menu = || gloo::utils::document().query_selector(":popover-open").ok().flatten();
     if event.key() == "Escape" && open_menu().is_some() {

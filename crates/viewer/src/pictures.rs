@@ -1,6 +1,6 @@
 //! Chooses the picture of the open view. A picture is plain data, which `web` paints.
 
-use crate::drawing::scene::{MovingLayer, Scene, Size};
+use crate::drawing::scene::{MovingLayer, Scene, Size, with_notes};
 use crate::model::ViewFrame;
 use crate::modes::example::picture::{diagram, history};
 use crate::modes::lesson::picture::illustration;
@@ -11,7 +11,17 @@ use crate::views::{gossip, merkle, messages, ring, twins, versions};
 
 /// Lays out the picture of the open view at the present moment, or returns `None` if that view has no scene.
 pub fn scene_of(viewer: &Viewer, size: Size) -> Option<Scene> {
-    Some(highlighted(lay_out(viewer, size)?, viewer))
+    annotated(viewer, size, &|size| lay_out(viewer, size))
+}
+
+/// Lays out a scene with its highlight and its notes.
+fn annotated(
+    viewer: &Viewer,
+    size: Size,
+    lay_out: &dyn Fn(Size) -> Option<Scene>,
+) -> Option<Scene> {
+    let highlight = viewer.model().selection.highlight();
+    Some(highlighted(with_notes(size, &highlight, lay_out, |scene| scene)?, viewer))
 }
 
 fn highlighted(mut scene: Scene, viewer: &Viewer) -> Scene {
@@ -89,10 +99,10 @@ pub fn scene_of_ring(viewer: &Viewer, size: Size) -> Option<Scene> {
     Some(highlighted(ring::picture::draw(&viewer.model(), size), viewer))
 }
 
-/// Like [`scene_of_ring`], but with the walk and takeovers.
+/// Like [`scene_of_ring`], but with the walk, takeovers and notes.
 pub fn scene_of_moving_ring(viewer: &Viewer, size: Size) -> Option<Scene> {
     let model = viewer.model();
-    Some(highlighted(with_motion(ring::picture::draw(&model, size), &model), viewer))
+    annotated(viewer, size, &|size| Some(with_motion(ring::picture::draw(&model, size), &model)))
 }
 
 /// Returns the messages on the ring of a scene at the present moment.

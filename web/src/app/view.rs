@@ -2,11 +2,12 @@
 //!
 //! Stage has one bar in place of the controls, or the same layout with larger text. An embedded run shows part of it.
 
-use ringside_lab::story::{Picture, RingDetail};
+use ringside_lab::story::{Detail, Picture};
 use ringside_language::text;
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::request_form::Verb;
+use ringside_viewer::state::stage::Controls;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Chunk, FoldedControls, Message, ViewModel};
 use yew::prelude::*;
@@ -48,11 +49,14 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
     let view = model.layout.view();
     let has_store = !model.guide.shows_figure();
     let has_stage_bar = model.stage.has_bar();
-    let has_tabs = has_store && !has_stage_bar && (!model.is_lesson_shown() || model.has_tiles());
+    let has_controls = has_store && model.stage.has_side_controls();
+    let has_tabs = has_controls && (!model.is_lesson_shown() || model.has_tiles());
     let class = classes!(
         "screen",
         (view != ViewKind::Ring).then_some("has-view"),
         has_stage_bar.then_some("has-stage-bar"),
+        (model.stage.controls == Controls::Reader).then_some("is-read"),
+        model.stage.is_previewed.then_some("previews-stage"),
         (model.shown_panel().is_some() || model.guide.has_lesson_card()).then_some("has-panel"),
         model.snapshot.is_too_fast.then_some("is-fast"),
         model.has_tiles().then_some("has-tiles"),
@@ -62,8 +66,7 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
         }),
         model.is_lesson_shown().then_some("has-lesson"),
         model.stage.has_second_window.then_some("has-second-window"),
-        (!model.has_picture() || model.selection.hides(RingDetail::Votes))
-            .then_some("hides-quorum"),
+        (!model.has_picture() || model.selection.hides(Detail::Votes)).then_some("hides-quorum"),
     );
     let own_caption = match model.guide.lesson() {
         Some(_) => runtime.render(Chunk::LessonCaption, model),
@@ -84,10 +87,11 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
                     { skip_to_next_step() }
                 }
                 <div id={VIEW_BODY} class="view-body" role="tabpanel" tabindex="-1" aria-label={view.title()}>
+                    { slide_beside(runtime, model) }
                     { picture(runtime, model) }
                 </div>
             </main>
-            if has_store && !has_stage_bar { { time_line(runtime, model) } }
+            if has_controls { { time_line(runtime, model) } }
             if has_stage_bar { { chunk(runtime, model, Chunk::Stage) } } else { { runtime.render(Chunk::Stage, model) } }
         </div>
     }
@@ -107,7 +111,7 @@ fn embedded(runtime: &Runtime, model: &ViewModel, embedding: Embedding) -> Html 
         <main class={classes!("embedded", (embedding != Embedding::Interactive).then_some("is-watched"))}>
             <h1 class="visually-hidden">{ "Ringside" }</h1>
             { sentence(runtime, model, Html::default()) }
-            <div class="view-body">{ picture(runtime, model) }</div>
+            <div class="view-body">{ slide_beside(runtime, model) }{ picture(runtime, model) }</div>
             if model.is_presenting_lecture() && model.guide.has_lesson_card() {
                 <div class="card side-panel lesson-card">{ chunk(runtime, model, Chunk::Lessons) }</div>
             }
@@ -129,6 +133,11 @@ fn embedded(runtime: &Runtime, model: &ViewModel, embedding: Embedding) -> Html 
             }
         </main>
     }
+}
+
+fn slide_beside(runtime: &Runtime, model: &ViewModel) -> Option<Html> {
+    model.snapshot.lecture.as_ref()?.slide_beside()?;
+    runtime.render(Chunk::LectureSlide, model)
 }
 
 fn picture(runtime: &Runtime, model: &ViewModel) -> Html {
@@ -161,7 +170,7 @@ fn side(runtime: &Runtime, model: &ViewModel) -> Html {
     }
     html! {
         <div class="side">
-            if !model.stage.has_bar() { { controls(runtime, model) } }
+            if model.stage.has_side_controls() { { controls(runtime, model) } }
             if model.guide.has_lesson_card() {
                 <div class="card side-panel lesson-card" hidden={panel.is_some()}>{ chunk(runtime, model, Chunk::Lessons) }</div>
             }

@@ -12,5 +12,6 @@ pub(crate) mod storage;
 pub(crate) mod styles;
 pub(crate) mod tip;
 pub(crate) mod url;
+pub(crate) mod wake_lock;
 pub(crate) mod windows;
 pub(crate) mod workers;

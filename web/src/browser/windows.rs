@@ -6,7 +6,10 @@ use gloo::events::{EventListener, EventListenerOptions};
 use js_sys::Array;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{BroadcastChannel, ImageData, MessageEvent, MutationObserver, MutationObserverInit};
+use web_sys::{
+    BroadcastChannel, Element, ImageData, MessageEvent, MutationObserver, MutationObserverInit,
+    MutationRecord,
+};
 
 /// Returns the name of the second window that belongs to a tab, which is also the name of their channel.
 pub(crate) fn name_for(tab_id: &str) -> String {
@@ -51,6 +54,8 @@ pub(crate) enum Signal {
     /// A key was pressed in the second window.
     Key(String),
     Screen(Screen),
+    /// Only these parts of the picture have changed. Each has its index among all parts, and its HTML.
+    Parts(Vec<(u32, String)>),
 }
 
 impl Signal {
@@ -62,6 +67,11 @@ impl Signal {
             Self::Frame => "frame".into(),
             Self::Key(key) => format!("key {key}").into(),
             Self::SenderClosed => "sender closed".into(),
+            Self::Parts(parts) => {
+                let pair =
+                    |(index, html): &(u32, String)| Array::of2(&(*index).into(), &html.into());
+                parts.iter().map(pair).collect::<Array>().into()
+            }
             Self::Screen(Screen { html, attributes, styles, pictures }) => Array::of4(
                 &html.into(),
                 &texts(attributes),
@@ -83,6 +93,13 @@ impl Signal {
             Some("frame") => Self::Frame,
             Some("sender closed") => Self::SenderClosed,
             Some(text) => Self::Key(text.strip_prefix("key ")?.to_owned()),
+            None if part(0)?.is_array() => {
+                let pair = |pair: JsValue| {
+                    let pair: Array = pair.unchecked_into();
+                    Some((pair.get(0).as_f64()? as u32, pair.get(1).as_string()?))
+                };
+                Self::Parts(data.unchecked_ref::<Array>().iter().map(pair).collect::<Option<_>>()?)
+            }
             None => Self::Screen(Screen {
                 html: part(0)?.as_string()?,
                 attributes: texts(1)?,
@@ -120,15 +137,16 @@ impl Channel {
     }
 }
 
-/// Calls a function whenever anything in the document changes or scrolls, until it is dropped.
+/// Calls a function whenever anything in the document changes or scrolls, until it is dropped. The function gets the
+/// elements in which that has happened.
 pub(crate) struct ChangeWatcher {
     observer: MutationObserver,
-    _on_change: Closure<dyn Fn()>,
+    _on_change: Closure<dyn Fn(Vec<MutationRecord>)>,
     _listeners: [EventListener; 2],
 }
 
 impl ChangeWatcher {
-    pub(crate) fn watch(on_change: impl Fn() + Clone + 'static) -> Self {
+    pub(crate) fn watch(on_change: impl Fn(Vec<Element>) + Clone + 'static) -> Self {
         let document = gloo::utils::document();
         let listeners = ["scroll", "input"].map(|name| {
             let on_change = on_change.clone();
@@ -136,10 +154,15 @@ impl ChangeWatcher {
                 &document,
                 name,
                 EventListenerOptions::run_in_capture_phase(),
-                move |_| on_change(),
+                move |_| on_change(vec![gloo::utils::document_element()]),
             )
         });
-        let on_change = Closure::<dyn Fn()>::new(on_change);
+        let element_of = |record: MutationRecord| {
+            record.target()?.dyn_into().map_or_else(|text| text.parent_element(), Some)
+        };
+        let on_change = Closure::new(move |records: Vec<MutationRecord>| {
+            on_change(records.into_iter().filter_map(element_of).collect());
+        });
         let observer =
             MutationObserver::new(on_change.as_ref().unchecked_ref()).expect("a function");
         let everything = MutationObserverInit::new();

@@ -3,5 +3,6 @@
 pub(crate) mod editor;
 pub(crate) mod export;
 pub(crate) mod host;
+pub(crate) mod public_address;
 pub(crate) mod second_window;
 pub(crate) mod share;

@@ -112,7 +112,7 @@ pub(crate) fn main_menu(runtime: &Runtime, model: &ViewModel) -> Html {
     let entries = html! {
         <div>
             // An entry that left the document during its own click would not close the menu.
-            <div hidden={model.stage.controls == Controls::Ordinary}>
+            <div hidden={matches!(model.stage.controls, Controls::Ordinary | Controls::Reader)}>
                 { entry(text!("Leave Stage"), LayoutMessage::ToggleStage.into()) }
             </div>
             <div hidden={!model.can_redo}>{ entry(text!("Redo"), Message::Redo) }</div>

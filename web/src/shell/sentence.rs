@@ -6,6 +6,7 @@ use ringside_viewer::modes::lecture::LectureMessage;
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::offer::Offer;
+use ringside_viewer::state::stage::Controls;
 use ringside_viewer::{LayoutMessage, Message, ViewModel, format};
 use yew::prelude::*;
 
@@ -48,7 +49,9 @@ pub(crate) fn sentence_with(
             <div class="caption-acts">
                 { below }
                 <div id={CHOICES} />
-                if let Some(row) = model.snapshot.step_row.clone().filter(|_| is_lecture || model.embedding.is_none()) {
+                if model.stage.controls == Controls::Reader {
+                    // The reader's bar leads on.
+                } else if let Some(row) = model.snapshot.step_row.clone().filter(|_| is_lecture || model.embedding.is_none()) {
                     <StepButtons has_previous={model.steps.has(false)} {row} on_title={runtime.send_callback(on_title)} is_plain={model.guide.has_lesson_card()} />
                 } else if is_lecture || (matches!(model.embedding, None | Some(Embedding::Interactive))
                     && (model.guide.has_row_of_offers() || model.guide.left_guide().is_some())) {

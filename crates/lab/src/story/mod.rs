@@ -6,6 +6,7 @@
 //! contain it.
 
 mod check;
+mod detail;
 mod moment;
 mod narrator;
 pub mod opening;
@@ -16,6 +17,7 @@ mod text;
 mod timing;
 mod watched;
 
+pub use detail::Detail;
 pub use moment::{EmptyFilter, InterventionKind, NodeFilter, OperationFilter, Trigger};
 pub use narrator::{Cue, Narrator, Rehearsal};
 pub use picture::Picture;
@@ -81,7 +83,7 @@ pub struct Look {
     pub nodes: Vec<NodeId>,
     /// What the ring leaves out in this step, because it is not taught yet or would answer a question.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub hide: Vec<RingDetail>,
+    pub hide: Vec<Detail>,
     /// The names of the nodes, people, versions or rows of a chart that this step highlights. Everything else fades.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub spot: Vec<String>,
@@ -119,52 +121,6 @@ impl Percentile {
             Self::Median => "median",
             Self::P99 => "p99",
             Self::P999 => "p99.9",
-        }
-    }
-}
-
-/// A part of the ring that a step can hide.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum RingDetail {
-    /// The vector clocks, timestamps, ranks and totals in the labels.
-    Clocks,
-    /// The walk from the key, and everything else that shows which nodes are its replicas: labels, arrows and quorums.
-    Walk,
-    /// The nodes' shares of the ring, and the share that moves.
-    Shares,
-    /// The coordinator's votes, the quorums with their rule, and the panel with N, R and W.
-    Votes,
-    /// The words "stale", "concurrent" and "in both" in the labels.
-    Flags,
-    /// The people, with what they have asked and got.
-    People,
-    /// The dots of the keys that are not selected.
-    OtherKeys,
-}
-
-impl RingDetail {
-    /// All details, in the order in which the app lists them.
-    pub const ALL: [Self; 7] = [
-        Self::Walk,
-        Self::People,
-        Self::Clocks,
-        Self::Votes,
-        Self::OtherKeys,
-        Self::Shares,
-        Self::Flags,
-    ];
-
-    /// The name in files and addresses.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Clocks => "clocks",
-            Self::Walk => "walk",
-            Self::Shares => "shares",
-            Self::Votes => "votes",
-            Self::Flags => "flags",
-            Self::People => "people",
-            Self::OtherKeys => "other_keys",
         }
     }
 }

@@ -8,7 +8,7 @@ use ringside_language::{Label, label};
 use ringside_sim::ClientId;
 use ringside_store::{Duration, Instant, NodeId, Operation, Quorum, Settings};
 
-use super::RingDetail;
+use super::Detail;
 use super::pace::{Attention, Stretch};
 use crate::format::Person;
 use crate::lab::Lab;
@@ -194,10 +194,10 @@ pub enum OpeningStage {
 
 impl OpeningStage {
     /// Lists the details of the ring that no caption has explained yet.
-    pub const fn hidden_details(self) -> &'static [RingDetail] {
+    pub const fn hidden_details(self) -> &'static [Detail] {
         match self {
-            Self::Introduction => &[RingDetail::Walk, RingDetail::Clocks],
-            _ => &[RingDetail::Clocks],
+            Self::Introduction => &[Detail::Walk, Detail::Clocks],
+            _ => &[Detail::Clocks],
         }
     }
 }

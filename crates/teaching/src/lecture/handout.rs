@@ -12,11 +12,11 @@ body{max-width:46rem;margin:0 auto;padding:1rem;font:15px/1.35 system-ui,sans-se
 overflow-wrap:anywhere}a{color:inherit;white-space:nowrap;font-weight:400}p{margin:.2em 0}\
 h2{margin:1em 0 .3em;font-size:1.25em;break-after:avoid}h2 a{font-size:.8em}\
 figure{display:flex;gap:.7em;margin:0;padding:.45em 0;border-top:1px solid #ccc;break-inside:avoid}\
-figure>header{flex:none;width:5.5em;color:#555}figure>div{flex:1;min-width:0}\
+figure>header{flex:none;width:6.5em;color:#555;overflow-wrap:break-word;hyphens:auto}figure>div{flex:1;min-width:0}\
 img{max-width:100%;vertical-align:top}h3,h4,ul,ol{margin:.2em 0}\
 .slide :is(p,li,h3,h4,td,th){unicode-bidi:plaintext}.slide p{white-space:pre-wrap}pre{white-space:pre-wrap}\
 table{border-collapse:collapse}td,th{padding:.1em 1.2em .1em 0;border-bottom:1px solid #ccc;text-align:start}\
-@page{margin:12mm 14mm}@media print{body{max-width:none;padding:0;font-size:10pt}img{zoom:.83}}";
+@page{margin:12mm 14mm;@bottom-center{content:counter(page);font:9pt system-ui,sans-serif}}@media print{body{max-width:none;padding:0;font-size:10pt}img{zoom:.83}}";
 
 /// The characters that cannot stand in a data URL.
 const UNSAFE_IN_URL: &AsciiSet = &CONTROLS.add(b'%').add(b'#').add(b'&').add(b'\'').add(b'<');
@@ -36,9 +36,9 @@ pub struct HandoutEntry {
     pub pictures: Vec<String>,
     pub headline: String,
     pub detail: String,
-    /// N, R and W, which stand beside the picture.
-    pub settings: String,
-    /// The Markdown of a slide.
+    /// N, R and W, and the mechanisms that differ from the default. They stand beside the picture.
+    pub settings: Vec<String>,
+    /// The Markdown of a slide, which stands alone or under the headline.
     pub slide: Option<String>,
     /// The URL that opens the step in the app.
     pub url: Option<String>,
@@ -66,16 +66,21 @@ pub fn handout(title: &str, url: Option<&str>, language: &str, parts: &[HandoutP
 }
 
 fn entry(entry: &HandoutEntry, number: &str) -> String {
-    let content = match &entry.slide {
-        Some(slide) => format!("<div class=\"slide\" dir=\"auto\">{}</div>", slide_html(slide, 3)),
-        None => format!(
-            "<div><p><b dir=\"auto\">{}</b> {}</p>{}</div>",
+    let caption = if entry.headline.is_empty() && entry.detail.is_empty() {
+        String::new()
+    } else {
+        format!(
+            "<p><b dir=\"auto\">{}</b> {}</p>",
             escaped(&entry.headline),
-            escaped(&entry.detail),
-            entry.pictures.iter().map(|svg| image(svg)).collect::<String>(),
-        ),
+            escaped(&entry.detail)
+        )
     };
-    let settings = escaped(&entry.settings).replace(", ", "<br>");
+    let slide = entry.slide.as_ref().map_or_default(|slide| {
+        format!("<div class=\"slide\" dir=\"auto\">{}</div>", slide_html(slide, 3))
+    });
+    let pictures: String = entry.pictures.iter().map(|svg| image(svg)).collect();
+    let content = format!("<div>{caption}{slide}{pictures}</div>");
+    let settings = escaped(&entry.settings.join("\n")).replace('\n', "<br>");
     let url = entry.url.as_ref().map_or_default(|url| link(url, text!("Try it")));
     format!("<figure><header><b>{number}</b><p>{settings}</p>{url}</header>{content}</figure>\n")
 }

@@ -6,16 +6,20 @@
 use ringside_lab::{LINK_FORMAT, LinkError, ScenarioError, pack_bytes, unpack_bytes};
 use ringside_language::text;
 
-use super::{Lecture, LectureStep};
+use super::Lecture;
+use super::slide::without_notes;
 
 /// The version of the packing. The JSON has its own.
 const PACKING: u8 = 1;
 
 impl Lecture {
-    /// Packs the lecture into URL-safe text, or returns `None` if that would be too long for a link.
+    /// Packs the lecture without its speaker notes into URL-safe text, or returns `None` if that would be too long for a link.
     pub fn pack(&self) -> Option<String> {
         let mut bare = self.clone();
-        let runs: Vec<Vec<u8>> = bare.steps_mut().map(take_run).collect();
+        for slide in bare.steps_mut().filter_map(|step| step.slide.as_mut()) {
+            *slide = without_notes(slide);
+        }
+        let runs: Vec<Vec<u8>> = bare.addresses_of_runs().map(take_run).collect();
         pack_bytes(PACKING, &postcard::to_vec(&(bare.to_line(), runs)).ok()?).ok()
     }
 
@@ -36,21 +40,29 @@ impl Lecture {
         })?;
         let (json, runs): (String, Vec<Vec<u8>>) =
             postcard::from_bytes(&bytes).map_err(|_| damaged())?;
-        let mut lecture = Self::parse(&json)?;
-        for (step, run) in lecture.steps_mut().zip(runs) {
+        let mut lecture = Self::parse_unchecked(&json)?;
+        for (address, run) in lecture.addresses_of_runs().zip(runs) {
             if let Some((format, run)) = run.split_first() {
-                step.address.insert_str(0, &pack_bytes(*format, run).map_err(|_| damaged())?);
+                address.insert_str(0, &pack_bytes(*format, run).map_err(|_| damaged())?);
             }
         }
+        lecture.check()?;
         Ok(lecture)
+    }
+
+    /// Lists the addresses of all steps, and then the starts of all parts.
+    fn addresses_of_runs(&mut self) -> impl Iterator<Item = &mut String> {
+        let (steps, starts): (Vec<_>, Vec<_>) =
+            self.parts.iter_mut().map(|part| (&mut part.steps, &mut part.start)).unzip();
+        steps.into_iter().flatten().map(|step| &mut step.address).chain(starts)
     }
 }
 
-/// Takes the run out of a step's address, and returns its format and its content. Any other address stays as it is.
-fn take_run(step: &mut LectureStep) -> Vec<u8> {
-    let end = step.address.find('?').unwrap_or(step.address.len());
-    let Ok(mut run) = unpack_bytes(LINK_FORMAT, &step.address[..end]) else { return Vec::new() };
-    step.address.drain(..end);
+/// Takes the run out of an address, and returns its format and its content. Any other address stays as it is.
+fn take_run(address: &mut String) -> Vec<u8> {
+    let end = address.find('?').unwrap_or(address.len());
+    let Ok(mut run) = unpack_bytes(LINK_FORMAT, &address[..end]) else { return Vec::new() };
+    address.drain(..end);
     run.insert(0, LINK_FORMAT);
     run
 }

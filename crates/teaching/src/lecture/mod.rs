@@ -37,7 +37,7 @@ pub struct Lecture {
     pub parts: Vec<LecturePart>,
 }
 
-/// A part, which has either an address or steps.
+/// A part, which has either an address or any number of steps.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LecturePart {
@@ -45,6 +45,9 @@ pub struct LecturePart {
     /// The fragment that opens a ready part.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub address: String,
+    /// The fragment of the run from which the first step plays. Without one, that step is shown at once.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub start: String,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub steps: Vec<LectureStep>,
 }
@@ -55,9 +58,12 @@ pub struct LectureStep {
     /// The teacher's own words, as plain text.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub words: String,
-    /// The Markdown that takes the place of the picture and the caption.
+    /// The Markdown that takes the place of the picture and the caption, or stands beside the picture.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub slide: Option<String>,
+    /// Whether the slide stands beside the picture.
+    #[serde(default, rename = "beside", skip_serializing_if = "std::ops::Not::not")]
+    pub is_beside: bool,
     /// Whether a stored step shows only its words. Reading turns such a step into a slide.
     #[serde(default, rename = "words_only", skip_serializing)]
     is_words_only: bool,
@@ -67,7 +73,8 @@ pub struct LectureStep {
     /// The digest of the run when the step was recorded.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub digest: String,
-    /// The fragment that opens the step's run and view.
+    /// The fragment that opens the step's run and view. A slide needs none.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
     pub address: String,
 }
 
@@ -88,6 +95,12 @@ impl Lecture {
     ///
     /// Names the field or the line at fault.
     pub fn parse(json: &str) -> Result<Self, ScenarioError> {
+        let lecture = Self::parse_unchecked(json)?;
+        lecture.check()?;
+        Ok(lecture)
+    }
+
+    fn parse_unchecked(json: &str) -> Result<Self, ScenarioError> {
         if json.len() > MAX_FILE_BYTES {
             let most = MAX_FILE_BYTES / 1_000_000;
             return Err(ScenarioError::new("", text!("a lecture can have up to {most} MB")));
@@ -105,11 +118,10 @@ impl Lecture {
                 step.slide = Some(slide::from_plain_text(&std::mem::take(&mut step.words)));
             }
         }
-        lecture.check()?;
         Ok(lecture)
     }
 
-    /// Checks the limits, and that each part has an address or steps.
+    /// Checks the limits, and that each part and each step has the fields of its kind.
     ///
     /// # Errors
     ///
@@ -117,25 +129,34 @@ impl Lecture {
     pub fn check(&self) -> Result<(), ScenarioError> {
         check_size(self.parts.len(), self.step_count())?;
         let check_length = |path: String, text: &str, most: usize| {
-            if text.chars().count() > most {
-                return Err(ScenarioError::new(path, text!("it can have up to {most} characters")));
+            let length = text.chars().count();
+            if length > most {
+                let reason = text!("it can have up to {most} characters, but has {length}");
+                return Err(ScenarioError::new(path, reason));
             }
             Ok(())
         };
         check_length("title".to_owned(), &self.title, MAX_TITLE)?;
         for (index, part) in self.parts.iter().enumerate() {
             let path = format!("parts[{index}]");
-            if part.is_ready() != part.steps.is_empty() {
+            if part.is_ready() && !(part.steps.is_empty() && part.start.is_empty()) {
                 return Err(ScenarioError::new(
                     path,
-                    text!("a part needs either an address or steps"),
+                    text!("a part with an address can have no steps and no start"),
                 ));
             }
             check_length(format!("{path}.title"), &part.title, MAX_TITLE)?;
             for (index, step) in part.steps.iter().enumerate() {
-                check_length(format!("{path}.steps[{index}].words"), &step.words, MAX_WORDS)?;
+                let path = format!("{path}.steps[{index}]");
+                if step.address.is_empty() && !step.is_slide() {
+                    return Err(ScenarioError::new(
+                        path,
+                        text!("a step with a picture needs an address"),
+                    ));
+                }
+                check_length(format!("{path}.words"), &step.words, MAX_WORDS)?;
                 let slide = step.slide.as_deref().unwrap_or_default();
-                check_length(format!("{path}.steps[{index}].slide"), slide, MAX_SLIDE)?;
+                check_length(format!("{path}.slide"), slide, MAX_SLIDE)?;
             }
         }
         Ok(())
@@ -162,6 +183,18 @@ impl Lecture {
 
     fn steps_mut(&mut self) -> impl Iterator<Item = &mut LectureStep> {
         self.parts.iter_mut().flat_map(|part| &mut part.steps)
+    }
+
+    /// Returns the address of the run that a step of a recorded part shows. A slide without an address and an empty part have
+    /// the run of whatever comes before them, if that has one.
+    pub fn run_at(&self, part: usize, step: usize) -> Option<&str> {
+        let earlier_parts =
+            self.parts.get(..=part)?.iter().rev().take_while(|part| !part.is_ready());
+        let mut addresses = earlier_parts.enumerate().flat_map(|(distance, part)| {
+            let steps = part.steps.iter().take(if distance == 0 { step + 1 } else { MAX_STEPS });
+            steps.rev().map(|step| step.address.as_str()).chain([part.start.as_str()])
+        });
+        addresses.find(|address| !address.is_empty())
     }
 
     pub fn step_count(&self) -> usize {
@@ -196,14 +229,14 @@ impl LecturePart {
         !self.address.is_empty()
     }
 
-    /// Returns the number of steps. A ready part counts as one.
-    pub fn step_count(&self) -> usize {
-        self.steps.len().max(1)
+    /// Whether it has nothing to present yet.
+    pub const fn is_empty(&self) -> bool {
+        !self.is_ready() && self.steps.is_empty()
     }
 
-    /// Returns the address of the step with this index, or else that of the ready part.
-    pub fn address_at(&self, step: usize) -> &str {
-        self.steps.get(step).map_or(&self.address, |step| &step.address)
+    /// Returns the number of steps. A ready part and an empty part count as one.
+    pub fn step_count(&self) -> usize {
+        self.steps.len().max(1)
     }
 }
 
@@ -213,6 +246,16 @@ impl LectureStep {
         Self { digest, address, ..Self::default() }
     }
 
+    /// Creates a slide, which has no run of its own.
+    pub fn of_slide(markdown: String) -> Self {
+        Self { slide: Some(markdown), ..Self::default() }
+    }
+
+    /// Whether a slide takes the place of the picture.
+    pub const fn is_slide(&self) -> bool {
+        self.slide.is_some() && !self.is_beside
+    }
+
     /// Returns the user's words, unless they are blank.
     pub fn own_words(&self) -> Option<&str> {
         Some(self.words.trim()).filter(|words| !words.is_empty())
@@ -220,7 +263,8 @@ impl LectureStep {
 
     /// Returns the line by which the outline lists the step.
     pub fn title(&self) -> String {
-        match self.slide.as_deref().map(slide_title) {
+        let slide = self.slide.as_deref().filter(|_| self.is_slide() || self.own_words().is_none());
+        match slide.map(slide_title) {
             Some(title) if title.trim().is_empty() => text!("Slide").to_owned(),
             Some(title) => title,
             None => self.own_words().unwrap_or(&self.headline).to_owned(),
@@ -243,7 +287,14 @@ mod tests {
         let recorded = |steps: &str| format!(r#"{{"title": "", "steps": [{steps}]}}"#);
         let cases = [
             (r#"{"format": 2, "parts": [], "slides": 1}"#.to_owned(), "format: 2 is unknown"),
-            (with_parts(r#"{"title": ""}"#), "parts[0]: a part needs either"),
+            (
+                with_parts(r#"{"title": "", "address": "x", "start": "x"}"#),
+                "parts[0]: a part with an address",
+            ),
+            (
+                with_parts(&recorded(r#"{"words": "x"}"#)),
+                "parts[0].steps[0]: a step with a picture needs",
+            ),
             (with_parts(&[ready; 51].join(",")), "up to 50 parts and 500 steps"),
             (with_parts(&recorded(&vec![step(""); 501].join(","))), "up to 50 parts and 500 steps"),
             (
@@ -258,7 +309,7 @@ mod tests {
                     r#"{{"address": "x", "slide": "{}"}}"#,
                     "ä".repeat(1_501)
                 ))),
-                "parts[0].steps[0].slide: it can have up to 1500",
+                "parts[0].steps[0].slide: it can have up to 1500 characters, but has 1501",
             ),
             (with_parts(ready).replace("Dynamo", &"x".repeat(MAX_FILE_BYTES)), "up to 50 MB"),
         ];

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use ringside_lab::answers::answers_of;
-use ringside_lab::story::{Look, RingDetail, Step, Story, Trigger};
+use ringside_lab::story::{Detail, Look, Step, Story, Trigger};
 use ringside_lab::{Command, Scenario, ScenarioError};
 use ringside_language::text;
 use ringside_store::{Duration, Instant};
@@ -32,7 +32,7 @@ pub struct LessonRun {
     pub overrides: Map<String, Value>,
     /// What the ring leaves out in all steps.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub hide: Vec<RingDetail>,
+    pub hide: Vec<Detail>,
     /// The steps of the story. If the list is empty, the scenario's own story is used.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub steps: Vec<LessonStep>,

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::story::RingDetail;
+use ringside_lab::story::Detail;
 
 use super::Direction;
 use crate::state::lecture::Stop;
@@ -38,6 +38,8 @@ pub enum LectureMessage {
     GoTo(Stop),
     /// Presents the lecture on Stage, from a step on.
     Present(Stop),
+    /// Presents the lecture from its present step, as the start button of a remote asks for.
+    Resume,
     /// Returns to the outline.
     Edit,
     /// Goes on, or returns to the lecture. A story that the user has opened meanwhile is gone through first.
@@ -51,7 +53,8 @@ pub enum LectureMessage {
     TypeExample,
     /// Leaves the lecture. The run stays. If the browser may lose the user's lecture, the first message offers its file instead.
     Close,
-    CopyLink,
+    /// Copies the link to the lecture. The text is the app's public address, if the user has been asked for it.
+    CopyLink(Option<String>),
     /// Adds the open lecture to the user's own.
     KeepCopy,
     /// Opens the dialog that makes the handout.
@@ -85,7 +88,7 @@ pub enum LibraryAction {
 pub enum LectureChange {
     AddStep,
     AddSlide,
-    /// Shows the cluster of a first visit, and adds that state as the first step of a new part.
+    /// Shows the cluster of a first visit, and adds an empty part that starts there.
     NewPart,
     /// Adds a part that opens this link or fragment.
     AddReadyPart(String),
@@ -93,17 +96,26 @@ pub enum LectureChange {
     SetPartTitle(String),
     SetWords(String),
     SetSlide(String),
+    /// Gives a picture a slide, or a slide the picture of the step before it.
+    PutSideBySide,
+    /// Removes the slide beside the picture.
+    RemoveSlide,
     /// Follows an edit of a typed example from one valid text to the next, if the selected part is that example.
     SetExample {
         former: Rc<str>,
         text: Rc<str>,
     },
-    /// Says whether the step shows a detail of the ring.
-    ShowDetail(RingDetail, bool),
+    /// Says whether the step shows a detail of its picture.
+    ShowDetail(Detail, bool),
     /// Says whether the step shows the app's sentence.
     ShowSentence(bool),
     /// Highlights the thing with this name, or ends its highlight.
     ToggleHighlight(String),
+    /// Gives the highlighted thing with this name a note. An empty note is removed.
+    SetNote {
+        name: String,
+        note: String,
+    },
     ClearHighlight,
     UseThisView,
     /// Takes the run that this release makes of the step for the recorded one.

@@ -13,7 +13,13 @@ pub type ChosenFile = (String, Result<Rc<[u8]>, ReadFileError>);
 #[derive(Clone, Debug)]
 pub enum TeachMessage {
     /// Puts the task of a lesson, or of the puzzles, on the clipboard.
-    CopyAssignment(String),
+    CopyAssignment {
+        name: String,
+        /// The app's public address, if the teacher has been asked for it.
+        typed_url: Option<String>,
+    },
+    /// Asks for the public address again, for the assignment with this name.
+    ChangeAddress(String),
     /// Chooses the levels of the puzzles, as in `1-6, 9`.
     SetLevels(String),
     /// Shows or hides the key of the worksheet.

@@ -15,7 +15,7 @@ use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::views::ring::ranges::{KeyPoint, key_sample};
 use ringside_lab::views::ring::{AnswerFrame, Caption, RingFrame, without_key};
 use ringside_lab::views::tiles::Tile;
-use ringside_lab::{Command, CoordinatorChoice, Instant, NodeId};
+use ringside_lab::{Command, CoordinatorChoice, Instant, NodeId, Status};
 use ringside_language::text;
 
 use super::OfferRow;
@@ -381,6 +381,15 @@ impl Snapshot {
     pub fn restartable_node(&self) -> Option<NodeId> {
         let mut nodes = self.frame.nodes.iter();
         nodes.find(|node| !node.up && self.members.contains(&node.id)).map(|node| node.id)
+    }
+
+    /// Returns the node that "Crash a node" crashes: the key's first replica that is neither joining nor leaving.
+    pub fn node_to_crash(&self) -> Option<NodeId> {
+        let replicas =
+            || self.frame.key.iter().flat_map(|key| &key.replicas).map(|replica| replica.node);
+        replicas()
+            .find(|node| self.frame.nodes[node.index()].status == Status::Normal)
+            .or_else(|| replicas().next())
     }
 
     /// Returns N, R and W for a saved picture. The text is empty if the store takes no part in the picture.

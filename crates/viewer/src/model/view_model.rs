@@ -6,6 +6,7 @@
 use std::rc::Rc;
 
 use ringside_lab::scenario::Shape;
+use ringside_lab::story::Detail;
 use ringside_lab::story::opening::{OWN_TITLE, OpeningStage, is_opening_scenario};
 use ringside_lab::timeline::Mark;
 use ringside_lab::views::ring::OverlapRule;
@@ -16,7 +17,7 @@ use crate::chunk::{Chunk, Chunks, Loading};
 use crate::guide::{Guide, ShownCaption};
 use crate::message::Direction;
 use crate::message::{Message, Steps};
-use crate::model::Snapshot;
+use crate::model::{Snapshot, ViewFrame};
 use crate::session::Session;
 use crate::state::disclosures::Disclosure;
 use crate::state::embedding::Embedding;
@@ -188,6 +189,22 @@ impl ViewModel {
             .filter(|_| ring.shows_quorums && self.layout.shows_one_key() && !self.hides_answers())
     }
 
+    /// Lists the details of the open picture that a step can hide. Of the plots, these are the ones that the chart has or hides.
+    pub fn details(&self) -> impl Iterator<Item = Detail> {
+        let is_missing_plot = |detail: Detail| match &self.snapshot.view_frame {
+            ViewFrame::Strips(chart)
+                if detail != Detail::StateLine && !self.selection.hides(detail) =>
+            {
+                chart.strips.iter().all(|strip| strip.name != detail.name())
+            }
+            _ => false,
+        };
+        let all = Detail::ALL.iter().copied();
+        all.filter(move |detail| {
+            detail.is_part_of(self.layout.picture()) && !is_missing_plot(*detail)
+        })
+    }
+
     /// Whether the main button reads Pause: the run plays, or an explanation does.
     pub fn can_pause(&self) -> bool {
         let motions = &self.snapshot.motions;
@@ -213,7 +230,7 @@ impl ViewModel {
         self.layout.tabs == TabStyle::Tiles
             && !self.snapshot.tiles.is_empty()
             && !self.has_outline()
-            && !self.stage.has_bar()
+            && self.stage.has_side_controls()
     }
 
     /// Whether leaving the app would lose a graded class, or a lecture that the browser has not stored.

@@ -3,6 +3,7 @@
 pub mod files;
 pub mod host;
 pub mod navigation;
+pub(crate) mod public_address;
 pub mod share;
 mod tab_copy;
 pub mod url;

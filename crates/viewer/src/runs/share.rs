@@ -128,7 +128,7 @@ fn for_presenting(fragment: &str) -> String {
 }
 
 /// Whether an address is a file, or names this computer.
-pub(crate) fn is_local(url: &str) -> bool {
+pub fn is_local(url: &str) -> bool {
     let Some(("http" | "https", rest)) = url.split_once("://") else { return true };
     let authority = rest.split('/').next().unwrap_or_default();
     let host = authority.split(':').next().unwrap_or_default();

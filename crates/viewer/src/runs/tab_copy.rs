@@ -58,7 +58,7 @@ pub(super) fn store(session: &mut Session, fragment: &str) {
     let lines: Vec<&str> = stored.lines().take(MAX_RUNS).collect();
     session.save_in_browser(StorageKey::Run, &lines.join("\n"));
     if !std::mem::replace(&mut session.undo.is_stored, true) {
-        let entries: Vec<&Entry> = session.undo.entries_of_runs(session.run.id).collect();
+        let entries: Vec<&Entry> = session.undo.lasting_entries(session.run.id).collect();
         // If the whole stack is too large, its latest entries are kept.
         let mut counts = std::iter::successors(Some(entries.len()), |count| Some(count / 2));
         let packed = counts.find_map(|count| pack(&entries[..count], None));

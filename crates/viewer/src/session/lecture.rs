@@ -27,6 +27,7 @@ impl Session {
             (Message::Shortcut(Shortcut::RemoteKey { forward: false }), false) => {
                 LectureMessage::Previous
             }
+            (Message::Shortcut(Shortcut::TellStory), _) => LectureMessage::Resume,
             (Message::TakeOffer(Offer::BackToLecture { .. }), false) => LectureMessage::ComeBack,
             (Message::Shortcut(Shortcut::DeselectNodes), true) if self.selection.is_picking => {
                 LectureMessage::Pick(false)

@@ -55,6 +55,8 @@ impl Session {
         if !layout.shows_ring() {
             chunks.push(Chunk::View(layout.view()));
         }
+        let has_notes = !self.selection.emphasis.notes.is_empty();
+        chunks.extend(has_notes.then_some(Chunk::RingMotion));
         chunks.extend(layout.shows_ranges().then_some(Chunk::Ranges));
         chunks.extend(layout.shows_all_keys().then_some(Chunk::AllKeys));
         chunks.extend(self.selection.menu.map(|_| Chunk::Inspector));

@@ -1,6 +1,6 @@
 //! When a [`Motion`] begins and ends. It issues no command. Pause holds an explanation, and other actions end it.
 
-use ringside_lab::story::RingDetail;
+use ringside_lab::story::Detail;
 use ringside_lab::views::ring::AnswerFrame;
 use ringside_lab::{Command, MessageId, MessageKind, NodeId, RequestId};
 
@@ -148,7 +148,7 @@ impl Session {
         self.may_explain()
             && self.is_playing()
             && self.layout.shows_one_key()
-            && !self.selection.hides(RingDetail::Votes)
+            && !self.selection.hides(Detail::Votes)
     }
 
     /// Lets the votes land that have arrived since the last snapshot.

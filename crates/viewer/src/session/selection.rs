@@ -1,7 +1,7 @@
 //! Changes of the selection, by the user, or while the session follows a scenario.
 
 use ringside_lab::frame::{self, Frame, OperationFrame};
-use ringside_lab::story::RingDetail;
+use ringside_lab::story::Detail;
 use ringside_lab::{ClientId, Command, RequestId};
 use ringside_language::text;
 
@@ -57,7 +57,7 @@ impl Session {
     pub(crate) fn hides_key(&self) -> bool {
         let is_needed = || {
             let scenario = &self.run.scenario;
-            let has_walk = !self.selection.hides(RingDetail::Walk);
+            let has_walk = !self.selection.hides(Detail::Walk);
             (self.guide.is_narrating() || scenario.example.is_some())
                 && (has_walk || scenario.placed_tokens().is_some())
         };

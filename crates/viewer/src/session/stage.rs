@@ -1,13 +1,13 @@
 //! Stage, the display mode for projectors, and the second window: their switches, and the effects that follow from them.
 
 use ringside_lab::Levels;
-use ringside_lab::story::RingDetail;
+use ringside_lab::story::Detail;
 
 use super::Session;
 use crate::guide::ExamplePosition;
 use crate::state::embedding::Embedding;
 use crate::state::layout::SidePanel;
-use crate::state::lecture::LectureMode;
+use crate::state::lecture::{LectureMode, LecturePlace};
 use crate::state::offer::GuideKind;
 use crate::state::stage::{Controls, DisplayMode, Stage};
 
@@ -38,7 +38,15 @@ impl Session {
         let has_outline =
             self.lecture.as_ref().is_some_and(|lecture| lecture.mode == LectureMode::Editing);
         let needs_room = projects_controls || has_example_editor || has_outline;
+        let is_read = self.lecture.as_ref().is_some_and(LecturePlace::is_from_link)
+            && !self.is_making_handout();
+        let is_previewed = has_outline
+            && mode == DisplayMode::Window
+            && !(projects_controls || has_example_editor || self.environment.is_window_small);
         let controls = match mode {
+            DisplayMode::Window if is_read && !needs_room && !shows_all_controls => {
+                Controls::Reader
+            }
             DisplayMode::Window | DisplayMode::Embedded => Controls::Ordinary,
             DisplayMode::Stage if needs_room || self.environment.is_window_small => {
                 Controls::Ordinary
@@ -51,10 +59,12 @@ impl Session {
             mode,
             controls,
             is_projected: mode == DisplayMode::Stage || has_second_window,
+            is_previewed,
             has_second_window,
             projects_controls,
             has_quorum_panel: matches!(controls, Controls::Ordinary | Controls::All)
                 && self.embedding().is_none()
+                && !is_previewed
                 && !(self.is_making_handout() || has_example_editor || self.guide.shows_figure()),
         }
     }
@@ -69,9 +79,9 @@ impl Session {
         self.stage_switches.has_second_window = is_open;
     }
 
-    /// Opens "All controls" on Stage, which also has the script of a presented example.
+    /// Opens "All controls" on Stage or for a lecture's reader, which also has the script of a presented example.
     pub(super) fn open_all_controls(&mut self) {
-        self.stage_switches.shows_all_controls = self.stage_switches.is_on;
+        self.stage_switches.shows_all_controls = true;
         if self.layout.panel.is_none()
             && self.guide.example().is_some_and(ExamplePosition::is_presenting)
             && !self.guide.shows_figure()
@@ -88,7 +98,7 @@ impl Session {
     pub(crate) fn is_overlap_on_ring(&self) -> bool {
         self.layout.panel == Some(SidePanel::Overlap)
             && self.layout.shows_one_key()
-            && (self.stage().has_bar() || self.is_making_handout())
+            && (self.stage().has_wide_picture() || self.is_making_handout())
             && !self.lab().workload().on
             && self.lab().cluster().levels() == Levels::default()
             && self.selection.shown_key().is_some()
@@ -99,7 +109,9 @@ impl Session {
 
     /// Whether a step leaves the areas of the quorums out.
     pub(super) fn hides_quorums(&self) -> bool {
-        self.selection.hides(RingDetail::Walk) || self.selection.hides(RingDetail::Votes)
+        [Detail::Walk, Detail::Votes, Detail::Quorums]
+            .into_iter()
+            .any(|detail| self.selection.hides(detail))
     }
 
     /// Whether a story, the ten-minute tour or an example leads, and not a detour from it.

@@ -15,7 +15,7 @@ use crate::state::notice::Notice;
 use crate::state::offer::Offer;
 use crate::state::storage::StorageKey;
 
-/// The virtual time for which a step of the first five minutes lasts under traffic, so that its figures can settle.
+/// The virtual time for which a step of the tour or of the first five minutes lasts under traffic, so that its figures can settle.
 const STEP_UNDER_TRAFFIC: Duration = Duration::from_secs(5);
 
 impl Session {
@@ -51,13 +51,23 @@ impl Session {
     /// Returns a moment up to which the step that was taken at `began` still has effects, or `None` if it has had them all.
     pub(crate) fn next_effect(&self, began: Instant) -> Option<Instant> {
         let lab = self.lab();
-        let is_traffic_watched = lab.workload().on && self.guide.view_of_step().is_some();
+        let is_traffic_watched = lab.workload().on
+            && (self.guide.view_of_step().is_some() || self.guide.tour_part().is_some());
         if is_traffic_watched {
             return Some(began + STEP_UNDER_TRAFFIC).filter(|end| lab.now() < *end);
         }
-        let exchange = self.followed_exchange().filter(|exchange| lab.is_under_way(*exchange));
-        let request = exchange.or_else(|| Some(self.selected_operation()?.request));
-        next_change_before_rest(lab, self.selection.shown_key().unwrap_or_default(), request)
+        next_change_before_rest(
+            lab,
+            self.selection.shown_key().unwrap_or_default(),
+            self.watched_request(),
+        )
+    }
+
+    /// Returns the followed exchange while it is under way, or else the shown request.
+    pub(crate) fn watched_request(&self) -> Option<RequestId> {
+        let exchange =
+            self.followed_exchange().filter(|exchange| self.lab().is_under_way(*exchange));
+        exchange.or_else(|| Some(self.selected_operation()?.request))
     }
 
     /// Advances the run until the last step has had its effects, but by at most `MAX_SKIP`.

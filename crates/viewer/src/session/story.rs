@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::story::{Picture, RingDetail, TimedStep};
+use ringside_lab::story::{Detail, Picture, TimedStep};
 use ringside_lab::{ClientId, Duration, Instant, RequestId};
 
 use super::{FollowUp, Goal, Playback, Session};
@@ -187,7 +187,7 @@ impl Session {
 /// Returns the motion of a step that turns to another key, or that reveals the walk. The step of a request has none, because
 /// the walk would hide its votes.
 fn motion_of_step(step: &TimedStep, earlier: Option<&TimedStep>) -> Option<Motion> {
-    let hides_walk = |step: &TimedStep| step.definition.look.hide.contains(&RingDetail::Walk);
+    let hides_walk = |step: &TimedStep| step.definition.look.hide.contains(&Detail::Walk);
     if step.request.is_some() {
         None
     } else if step.key.is_some() && earlier.is_none_or(|earlier| earlier.key != step.key) {

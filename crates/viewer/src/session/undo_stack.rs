@@ -2,7 +2,7 @@
 //!
 //! An entry describes a whole state, with its run as commands. So any entry can be restored from any other state.
 
-use std::mem::Discriminant;
+use std::mem::{Discriminant, discriminant};
 use std::rc::Rc;
 
 use ringside_lab::Scenario;
@@ -158,9 +158,19 @@ impl UndoStack {
         }
     }
 
-    /// Lists the entries of Undo, the nearest first, without those that only change a lecture.
-    pub(crate) fn entries_of_runs(&self, mut shown_run_id: u64) -> impl Iterator<Item = &Entry> {
-        self.entries(Direction::Undo).filter(move |entry| entry.changes_run(&mut shown_run_id))
+    /// Lists the entries of Undo that outlast a reload, the nearest first: not those that only change a lecture. Undo cannot
+    /// bring deleted steps back then, so it must not pass over their deletion to earlier actions in that lecture.
+    pub(crate) fn lasting_entries(&self, mut shown_run_id: u64) -> impl Iterator<Item = &Entry> {
+        let deletions =
+            [LectureChange::DeleteStep, LectureChange::DeletePart, LectureChange::RecordAgain];
+        let deletions = deletions.map(|change| discriminant(&change));
+        let mut has_passed_deletion = false;
+        self.entries(Direction::Undo).filter(move |entry| {
+            has_passed_deletion |=
+                matches!(entry.kind, EntryKind::Lecture(_, kind) if deletions.contains(&kind));
+            entry.changes_run(&mut shown_run_id)
+                && !(has_passed_deletion && entry.state.view.lecture.is_some())
+        })
     }
 
     /// Forgets the changes of a lecture. A change that has also replaced a run still leads back to that run.

@@ -2,6 +2,9 @@
 //!
 //! An address has only `lecture=SOURCE`. The tab's copy adds the step, as in `lecture-at=edit~0~2`.
 
+pub(crate) const OWN_PREFIX: &str = "my.";
+pub(crate) const PLAN_PREFIX: &str = "plan.";
+
 /// The open lecture, and its selected or presented step.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LecturePlace {
@@ -49,6 +52,11 @@ const MODES: [(&str, LectureMode); 3] = [
 impl LecturePlace {
     pub(crate) fn new(source: String) -> Self {
         Self { source, mode: LectureMode::Opening, stop: Stop::default() }
+    }
+
+    /// Whether a link has brought the lecture, which is then neither the user's own nor a class plan.
+    pub(crate) fn is_from_link(&self) -> bool {
+        !self.source.starts_with(OWN_PREFIX) && !self.source.starts_with(PLAN_PREFIX)
     }
 
     /// Reads the value of `lecture-at`.

@@ -33,6 +33,11 @@ const GROUPS: [(&str, SettingsGroup); 5] = [
 ];
 
 impl OpenPanel {
+    /// Whether it takes input, and so is nothing to show to a class.
+    pub(crate) const fn is_form(&self) -> bool {
+        matches!(self, Self::Settings(_) | Self::Other(SidePanel::Request))
+    }
+
     pub(super) fn parse(text: &str) -> Option<Self> {
         let (name, choice) = text.split_once('~').unwrap_or((text, ""));
         Some(match name {

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::frame::LogFilter;
-use ringside_lab::story::RingDetail;
+use ringside_lab::story::Detail;
 use ringside_lab::{Focus, MessageId, NodeId, RequestId};
 
 use super::emphasis::Emphasis;
@@ -50,7 +50,7 @@ pub struct Selection {
     /// The nodes that the caption of a story names.
     pub outlined: Rc<Vec<NodeId>>,
     /// What a step of a story, or a challenge, hides on the ring. It stays hidden when the user acts.
-    pub(crate) hidden: Vec<RingDetail>,
+    pub(crate) hidden: Vec<Detail>,
     pub emphasis: Emphasis,
     /// Whether a click on a thing in the picture highlights it.
     pub is_picking: bool,
@@ -96,20 +96,26 @@ impl Selection {
         (!self.key.is_empty()).then_some(&self.key)
     }
 
-    /// Whether the ring leaves a detail out.
-    pub fn hides(&self, detail: RingDetail) -> bool {
+    /// Whether the picture leaves a detail out.
+    pub fn hides(&self, detail: Detail) -> bool {
         self.hidden.contains(&detail) || self.emphasis.hidden.contains(&detail)
+    }
+
+    /// Lists the details that the picture leaves out.
+    pub(crate) fn hidden_details(&self) -> Vec<Detail> {
+        Detail::ALL.iter().copied().filter(|detail| self.hides(*detail)).collect()
     }
 
     /// Returns what the picture highlights.
     pub fn highlight(&self) -> Highlight {
-        Highlight { names: self.emphasis.highlighted.clone(), is_picking: self.is_picking }
+        let Emphasis { highlighted, notes, .. } = &self.emphasis;
+        Highlight { names: highlighted.clone(), notes: notes.clone(), is_picking: self.is_picking }
     }
 
     /// Ends the outlines and the highlight, because the sentence that was about them is gone.
     pub(crate) fn end_highlight(&mut self) {
         self.outlined = Rc::default();
-        self.emphasis.highlighted.clear();
+        self.emphasis = self.emphasis.without_highlight();
     }
 
     pub(crate) fn focus(&self) -> Focus {

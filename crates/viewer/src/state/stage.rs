@@ -8,9 +8,10 @@ pub struct Stage {
     pub mode: DisplayMode,
     /// Where the controls and the tools of a view go.
     pub controls: Controls,
-    /// Whether a class sees the picture, on Stage or in a second window. Names are then large, a review has pages, and a
-    /// lesson counts hands.
+    /// Whether a class sees the picture, on Stage or in a second window. A review then has pages, and a lesson counts hands.
     pub is_projected: bool,
+    /// Whether the outline of a lecture is open, and so the picture is laid out as Stage will show it, scaled down.
+    pub is_previewed: bool,
     /// Whether the screen is copied to a second window.
     pub has_second_window: bool,
     /// Whether a projector shows the whole screen, and not only the picture: a lesson, an incident or a puzzle.
@@ -41,11 +42,27 @@ pub enum Controls {
     Bar,
     /// Like `Bar`, but something is being presented, so the controls rest until the user reaches for them.
     RestingBar,
+    /// Nowhere, until the reader of a lecture's link asks for them. One bar leads through the lecture.
+    Reader,
 }
 
 impl Stage {
     pub const fn is_on(self) -> bool {
         matches!(self.mode, DisplayMode::Stage)
+    }
+
+    /// Whether the screen has the side column's controls, the tabs and the timeline.
+    pub const fn has_side_controls(self) -> bool {
+        matches!(self.controls, Controls::Ordinary | Controls::All)
+    }
+
+    /// Whether the picture is laid out for the width above the bar of Stage.
+    pub const fn has_wide_picture(self) -> bool {
+        self.has_bar() || self.is_previewed
+    }
+
+    pub const fn has_large_names(self) -> bool {
+        self.is_projected || self.is_previewed
     }
 
     /// Whether the picture has the whole width, above one bar.

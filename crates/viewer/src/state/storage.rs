@@ -43,11 +43,13 @@ pub enum StorageKey {
     Undo,
     /// The diagnoses that the student has made in the tab's last incidents.
     Diagnoses,
+    /// The address at which students find the app, if its own works only on this computer.
+    PublicAddress,
 }
 
 impl StorageKey {
     /// All keys.
-    pub const ALL: [Self; 19] = [
+    pub const ALL: [Self; 20] = [
         Self::View,
         Self::Disclosures,
         Self::Speed,
@@ -67,10 +69,11 @@ impl StorageKey {
         Self::LectureFiles,
         Self::Undo,
         Self::Diagnoses,
+        Self::PublicAddress,
     ];
 
     /// The keys whose texts a tab reads again when another tab has changed them.
-    pub const SHARED_BY_TABS: [Self; 7] = [
+    pub const SHARED_BY_TABS: [Self; 8] = [
         Self::Puzzles,
         Self::Course,
         Self::Student,
@@ -78,6 +81,7 @@ impl StorageKey {
         Self::EarlierExamples,
         Self::Lectures,
         Self::LectureFiles,
+        Self::PublicAddress,
     ];
 
     /// The name in the browser's storage. Released versions have stored texts under it, so it never changes.
@@ -102,6 +106,7 @@ impl StorageKey {
             Self::LectureFiles => "ringside.lecture-files",
             Self::Undo => "ringside.undo",
             Self::Diagnoses => "ringside.diagnoses",
+            Self::PublicAddress => "ringside.address",
         }
     }
 

@@ -129,7 +129,7 @@ impl ViewParams {
             let Some(mut value) = percent_decode(value) else { continue };
             if !matches!(
                 name,
-                "key" | "twin" | "text" | "student" | "back" | "merge" | "panel" | "spot"
+                "key" | "twin" | "text" | "student" | "back" | "merge" | "panel" | "spot" | "note"
             ) {
                 // Only these values can contain spaces. In any other value, a space comes from a mail
                 // program that wrapped the link, so remove it.
@@ -137,7 +137,7 @@ impl ViewParams {
             }
             match name {
                 "lens" => params.read_lens(&value),
-                "with" | "without" | "spot" => params.emphasis.read(name, &value),
+                "with" | "without" | "spot" | "note" => params.emphasis.read(name, &value),
                 "panel" => params.panel = OpenPanel::parse(&value),
                 "after" => {
                     // `str::parse` would add a table of 10 KB to the first download.
@@ -202,10 +202,11 @@ impl ViewParams {
 
     /// Returns the name of the first unknown parameter in a URL's fragment.
     pub fn first_unknown(fragment: &str) -> Option<&str> {
-        const KNOWN_NAMES: [&str; 31] = [
+        const KNOWN_NAMES: [&str; 32] = [
             "with",
             "without",
             "spot",
+            "note",
             "panel",
             "after",
             "windows",
@@ -366,7 +367,7 @@ pub(super) fn percent_decode(text: &str) -> Option<String> {
 mod tests {
     use ringside_lab::clean_link;
     use ringside_lab::frame::LogFilter;
-    use ringside_lab::story::RingDetail;
+    use ringside_lab::story::Detail;
 
     use crate::state::lecture::{LectureMode, Stop};
     use crate::state::place::StoryPosition;
@@ -406,9 +407,13 @@ mod tests {
                         .clone()
                         .map(|key| OpenPanel::Log(LogFilter { key, has_only_failures: true })),
                     emphasis: Emphasis {
-                        hidden: RingDetail::ALL.to_vec(),
+                        hidden: Detail::ALL.to_vec(),
                         shows_sentence: Some(picture == Picture::OneKey),
                         highlighted: vec!["A:2".to_owned(), "Mary Ann".to_owned()],
+                        notes: vec![
+                            ("A:2".to_owned(), "new & ~ 100%".to_owned()),
+                            ("Mary Ann".to_owned(), "she".to_owned()),
+                        ],
                     },
                     names_no_chart: picture == Picture::OverTime && key.as_deref() == Some(""),
                     lecture: Some(LecturePlace {

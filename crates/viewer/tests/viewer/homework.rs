@@ -98,7 +98,10 @@ fn every_assignment_passes_with_the_link_of_each_button_and_doing_nothing_fails(
     let mut teacher = Browser::default().open("?teach=all");
     teacher.send(TeachMessage::SetLevels(LEVELS.to_owned()));
     for name in one_in(9, LESSONS.iter().chain(INCIDENTS)).chain(&["stale", PUZZLES]) {
-        let text = copy(&mut teacher, TeachMessage::CopyAssignment((*name).to_owned()));
+        let text = copy(
+            &mut teacher,
+            TeachMessage::CopyAssignment { name: (*name).to_owned(), typed_url: None },
+        );
         assert_says(&text, "why your solution works");
         let fragments: Vec<&str> = text
             .split_whitespace()

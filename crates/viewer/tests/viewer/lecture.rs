@@ -146,7 +146,9 @@ fn a_lecture_of_twenty_steps_keeps_its_thread() {
             tab.send(RunMessage::SetVirtualNodes(TokenChoice::Random(8)));
             counts.iter().for_each(|count| tab.send(RunMessage::SetNodeCount(*count)));
             assert_ne!(tab.moment(), lecture);
-            tab.send(way_back.clone());
+            // Each change of the ring is one step of Undo.
+            let count = if matches!(way_back, Message::Undo) { counts.len() + 1 } else { 1 };
+            (0..count).for_each(|_| tab.send(way_back.clone()));
             assert_eq!(tab.moment(), lecture, "{way_back:?} after {counts:?}");
         }
     }

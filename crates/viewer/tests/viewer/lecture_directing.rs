@@ -1,6 +1,6 @@
 //! What a lecture's step shows: the user's words, Show, Highlight, its panel, and slides.
 
-use ringside_lab::story::{Percentile, Picture, RingDetail};
+use ringside_lab::story::{Detail, Percentile, Picture};
 use ringside_lab::{BUILT_IN, Command, NodeId};
 use ringside_teaching::lesson::{LESSONS, built_in};
 use ringside_viewer::drawing::scene::{Scene, Shape, Size};
@@ -47,7 +47,7 @@ fn shows(tab: &Tab, text: &str) -> bool {
 fn words_and_show_apply_from_the_start_of_the_play_and_the_highlight_at_its_end() {
     let mut tab = Tab::with_new_lecture();
     tab.add_step("");
-    tab.change(LectureChange::ShowDetail(RingDetail::Clocks, false));
+    tab.change(LectureChange::ShowDetail(Detail::Clocks, false));
     highlight(&mut tab, "B");
     tab.click_write();
     assert!(shows(&tab, "[A:") && bright_texts(&tab.scene()).is_none(), "she has acted");
@@ -73,12 +73,12 @@ fn each_entry_of_show_takes_its_detail_out() {
     tab.click_write();
     tab.add_step("");
     let details = [
-        (RingDetail::Walk, "[A:"),
-        (RingDetail::Walk, "write quorum"),
-        (RingDetail::People, "Ann"),
-        (RingDetail::Clocks, "[A:"),
-        (RingDetail::Votes, "coordinates"),
-        (RingDetail::Votes, "write quorum"),
+        (Detail::Walk, "[A:"),
+        (Detail::Walk, "write quorum"),
+        (Detail::People, "Ann"),
+        (Detail::Clocks, "[A:"),
+        (Detail::Votes, "coordinates"),
+        (Detail::Votes, "write quorum"),
     ];
     for (detail, text) in details {
         for is_shown in [false, true] {
@@ -87,7 +87,7 @@ fn each_entry_of_show_takes_its_detail_out() {
         }
     }
     assert!(tab.scene().ring.unwrap().key_dots.is_empty(), "a new step has no other keys");
-    tab.change(LectureChange::ShowDetail(RingDetail::OtherKeys, true));
+    tab.change(LectureChange::ShowDetail(Detail::OtherKeys, true));
     tab.click_read();
     tab.add_step("");
     assert!(!tab.scene().ring.unwrap().key_dots.is_empty());
@@ -299,14 +299,15 @@ fn a_changed_cluster_stays_in_its_part_and_a_new_part_has_the_first_settings() {
     tab.send(Message::SwitchMechanism(Mechanism::Gossip, true));
     tab.add_step("");
     tab.change(LectureChange::NewPart);
-    assert_eq!(sizes(&tab), [2, 1]);
+    assert_eq!(sizes(&tab), [2, 0]);
     assert_eq!((tab.model().scenario.clone(), tab.cluster().settings), first);
     assert_eq!(tab.model().selection.key, "cart");
     tab.send(LectureMessage::GoTo(Stop::default()));
     tab.change(LectureChange::NewPart);
     assert_eq!(tab.lecture().lecture.parts[1].title, "Part 3");
+    tab.add_step("");
     tab.change(LectureChange::JoinPart);
-    assert_eq!((sizes(&tab), tab.lecture().stop), (vec![3, 1], Stop { part: 0, step: 2 }));
+    assert_eq!((sizes(&tab), tab.lecture().stop), (vec![3, 0], Stop { part: 0, step: 2 }));
 }
 
 #[test]

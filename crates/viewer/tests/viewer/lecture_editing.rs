@@ -20,14 +20,14 @@ pub(crate) fn sizes(tab: &Tab) -> Vec<usize> {
 }
 
 fn link_of(tab: &mut Tab) -> String {
-    tab.send(LectureMessage::CopyLink);
+    tab.send(LectureMessage::CopyLink(None));
     tab.clipboard().unwrap().split_once('#').unwrap().1.to_owned()
 }
 
 #[test]
 fn every_change_is_stored_at_once_and_can_be_undone() {
     let changes = [
-        (LectureChange::NewPart, vec![4, 1, 1]),
+        (LectureChange::NewPart, vec![4, 0, 1]),
         (LectureChange::AddStep, vec![5, 1]),
         (LectureChange::AddReadyPart("?tour=1".to_owned()), vec![4, 0, 1]),
         (LectureChange::SetTitle("Dynamo".to_owned()), vec![4, 1]),
@@ -36,6 +36,7 @@ fn every_change_is_stored_at_once_and_can_be_undone() {
         (LectureChange::AddSlide, vec![5, 1]),
         (LectureChange::ShowSentence(false), vec![4, 1]),
         (LectureChange::ToggleHighlight("A".to_owned()), vec![4, 1]),
+        (LectureChange::PutSideBySide, vec![4, 1]),
         (LectureChange::UseThisView, vec![4, 1]),
         (LectureChange::MoveStep { forward: true }, vec![4, 1]),
         (LectureChange::MovePart { forward: true }, vec![1, 4]),
@@ -46,6 +47,7 @@ fn every_change_is_stored_at_once_and_can_be_undone() {
     for (change, expected) in changes {
         let mut tab = hinted_handoff();
         tab.change(LectureChange::NewPart);
+        tab.add_step("");
         tab.send(LectureMessage::GoTo(SECOND));
         tab.look(ViewKind::Versions);
         let before = tab.lecture().lecture.clone();
@@ -163,9 +165,8 @@ fn an_action_from_the_middle_begins_a_new_part_and_a_click_on_a_step_loses_none(
     tab.add_step("");
     assert_says(tab.notice(), "The later steps are unchanged");
     assert_eq!(sizes(&tab), [4, 1]);
-    // The only step of a part takes its part with it.
     tab.change(LectureChange::MoveStep { forward: false });
-    assert_eq!((sizes(&tab), tab.lecture().stop), (vec![5], Stop { part: 0, step: 4 }));
+    assert_eq!((sizes(&tab), tab.lecture().stop), (vec![5, 0], Stop { part: 0, step: 4 }));
 }
 
 #[test]
@@ -262,7 +263,7 @@ fn a_lecture_that_is_too_long_for_a_link_offers_its_file() {
     }
     let mut tab = Tab::first_visit();
     tab.drop_file("long.json", &lecture.to_json());
-    tab.send(LectureMessage::CopyLink);
+    tab.send(LectureMessage::CopyLink(None));
     assert_eq!(
         (tab.clipboard(), &tab.model().snapshot.lecture_dialog),
         (None, &Some(LectureDialog::LongLink(None)))
@@ -271,7 +272,7 @@ fn a_lecture_that_is_too_long_for_a_link_offers_its_file() {
     assert_says(tab.notice(), "cut.json was not opened");
     lecture.parts[0].steps.truncate(7);
     tab.drop_file("shorter.json", &lecture.to_json());
-    tab.send(LectureMessage::CopyLink);
+    tab.send(LectureMessage::CopyLink(None));
     let length = tab.clipboard().unwrap().len();
     assert_eq!(tab.model().snapshot.lecture_dialog, Some(LectureDialog::LongLink(Some(length))));
 }

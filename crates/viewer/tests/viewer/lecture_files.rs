@@ -49,7 +49,7 @@ fn assert_opens_whole(tab: &mut Tab, file: &str) {
                 !frame.is_away && !matches!(frame.slide, Some(Slide::Broken(_))),
                 "{part} {step}"
             );
-            if let Some(recorded) = content.steps.get(step) {
+            if let Some(recorded) = content.steps.get(step).filter(|step| !step.digest.is_empty()) {
                 assert_eq!(tab.moment().1, recorded.digest, "{part} {step}");
             }
         }

@@ -183,3 +183,23 @@ fn without_persistent_storage_closing_offers_a_file_until_one_has_the_lecture() 
     rename(&mut tab, "Dynamo");
     assert!(is_file_offered(&mut tab));
 }
+
+#[test]
+fn a_presenting_tab_hands_out_and_presents_the_stored_lecture() {
+    let mut first = hinted_handoff();
+    let source = listed(&mut first)[0].source.clone();
+    let messages = [
+        LectureMessage::CopyLink(None),
+        LectureMessage::ShowHandout,
+        LectureMessage::Library(LibraryAction::Present(source.clone())),
+    ];
+    for (message, title) in messages.into_iter().zip(["One", "Two", "Three"]) {
+        first.present();
+        let mut second = second_tab(&first);
+        second.send(LectureMessage::Library(LibraryAction::Edit(source.clone())));
+        rename(&mut second, title);
+        tell(&mut first, &second);
+        first.send(message);
+        assert_eq!(first.lecture().lecture.title, title);
+    }
+}

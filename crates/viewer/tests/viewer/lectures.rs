@@ -50,8 +50,12 @@ impl Tab {
         }
     }
 
+    /// Presents the lecture, and waits until a recorded first step has played.
     pub(crate) fn present(&mut self) {
         self.send(LectureMessage::Present(Stop::default()));
+        self.wait_until(|model| {
+            !model.playing || model.guide.place().is_some() || model.guide.is_preparing()
+        });
     }
 
     /// Presses a key of the remote, and waits until time stands.

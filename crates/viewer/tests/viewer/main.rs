@@ -37,6 +37,8 @@ mod lecture_directing;
 mod lecture_editing;
 mod lecture_files;
 mod lecture_handout;
+mod lecture_notes;
+mod lecture_parts;
 mod lecture_storage;
 mod lectures;
 mod lesson_hands;

@@ -2,7 +2,7 @@
 
 use ringside_lab::frame::Vote;
 use ringside_lab::settings::ReadRepair;
-use ringside_lab::story::RingDetail;
+use ringside_lab::story::Detail;
 use ringside_lab::views::ring::{Fate, VoteContent};
 use ringside_lab::{Command, Endpoint, Loss, MessageKind, NodeId, Operation, Person};
 use ringside_viewer::drawing::Point;
@@ -78,7 +78,7 @@ pub(crate) fn assert_request_is_drawn(tab: &Tab, scene: &Scene, context: &str) {
     let counted: Vec<NodeId> = operation.counted_votes.iter().map(|vote| vote.node).collect();
     assert_eq!(areas[usize::from(!votes.are_of_write)].0.nodes, counted, "{context}");
     let has_group = |name: &str| scene.groups.iter().any(|group| group.key.starts_with(name));
-    assert_eq!(has_group("votes heading"), !model.selection.hides(RingDetail::Votes), "{context}");
+    assert_eq!(has_group("votes heading"), !model.selection.hides(Detail::Votes), "{context}");
     let coordinator = Endpoint::Node(operation.coordinator.expect("it counts the votes"));
     for replica in operation.replicas.iter().filter(|replica| !replica.is_coordinator) {
         let node = Endpoint::Node(replica.node);

@@ -9,7 +9,7 @@ use proptest::test_runner::TestRunner;
 use ringside_lab::format::client_text;
 use ringside_lab::scenario::{Cluster, Tokens};
 use ringside_lab::settings::Order;
-use ringside_lab::story::RingDetail;
+use ringside_lab::story::Detail;
 use ringside_lab::story::opening;
 use ringside_lab::views::ring::{Role, WalkStepKind};
 use ringside_lab::{
@@ -77,7 +77,7 @@ fn check_ring(tab: &mut Tab, context: &str) {
                     "{context}: {message:?} covers a text"
                 );
             }
-            if picture.model.selection.hides(RingDetail::Walk) {
+            if picture.model.selection.hides(Detail::Walk) {
                 let names = ["label ", "arrow ", "write quorum ", "read quorum "];
                 let tells = |key: &str| names.iter().any(|name| key.starts_with(name));
                 let tells_replicas = scene.groups.iter().any(|group| tells(&group.key));

@@ -48,14 +48,14 @@ fn an_assignment_is_the_task_that_learn_offers() {
         ("stale", "puzzle=", 1),
         ("puzzles", "puzzle=", 3),
     ] {
-        tab.send(TeachMessage::CopyAssignment(name.into()));
+        tab.send(TeachMessage::CopyAssignment { name: name.into(), typed_url: None });
         assert_eq!(
             tab.clipboard().expect(name).matches(&format!("{PAGE}#?{address}")).count(),
             count
         );
     }
     tab.send(TeachMessage::SetLevels("99".into()));
-    tab.send(TeachMessage::CopyAssignment("puzzles".into()));
+    tab.send(TeachMessage::CopyAssignment { name: "puzzles".into(), typed_url: None });
     assert_says(tab.notice(), "`99` is not a level");
 }
 

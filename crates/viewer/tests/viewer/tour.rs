@@ -45,7 +45,7 @@ fn the_remote_alone_gives_the_tour_whether_the_teacher_waits_or_not() {
             "the fallback D counts as a vote",
             "A had the newer “colour”",
             "of 16 keys. Streaming is complete",
-            "The network is healed",
+            "Healed: failed requests fell",
             "Healed ",
         ];
         assert_eq!(captions.len(), ends.len());

@@ -69,6 +69,7 @@ fn table(report: &Value, [first, all]: [[u64; 3]; 2]) -> String {
         .map(|_| format!("; the other site: {}", ms("/ten/beside/seek_p90")));
     let mut rows = Vec::from(puzzle_rows(&report["puzzles"]));
     rows.extend(report["lectures"].as_array().into_iter().flatten().map(lecture_row));
+    rows.push(second_window_row(&report["window"]));
     rows.push([
         "tasks over 50 ms in ten virtual minutes at full speed".into(),
         format!(
@@ -155,6 +156,15 @@ fn lecture_row(lecture: &Value) -> [String; 3] {
         ),
         times.join(", "),
         "grows no faster than the steps".into(),
+    ]
+}
+
+fn second_window_row(frames: &Value) -> [String; 3] {
+    let [alone, copied] = ["alone", "copied"].map(|name| frames[name].as_f64().unwrap_or(f64::NAN));
+    [
+        "a frame of All keys in a partition on Stage: alone, and with the second window".into(),
+        format!("{alone:.1} ms, {copied:.1} ms ({:.1} times)", copied / alone),
+        "2 times".into(),
     ]
 }
 

@@ -19,6 +19,7 @@ use yew::prelude::*;
 use super::handout::{self, HandoutProgress};
 use super::{button, edit_button, save_button, sharing_buttons};
 use crate::runs::export::open_file_button;
+use crate::runs::public_address::PublicAddress;
 use crate::runtime::{Runtime, use_runtime};
 use crate::widgets::{Modal, manual_link};
 
@@ -38,6 +39,12 @@ pub(super) fn dialog(runtime: &Runtime, model: &ViewModel) -> Html {
         ),
         (Some(LectureDialog::LongLink(length)), _) => {
             (text!("The lecture’s link"), long_link(runtime, *length))
+        }
+        (Some(LectureDialog::PublicAddress), _) => {
+            let on_address = on_address(runtime, |address| LectureMessage::CopyLink(Some(address)));
+            let form =
+                html! { <PublicAddress stored="" action={text!("Copy link")} {on_address} /> };
+            (text!("The lecture’s link"), html! { <>{ form }{ refusal(model) }</> })
         }
         (Some(LectureDialog::HandoutOptions { changed_count, public_url }), _) => {
             let options = handout::options(runtime, *changed_count, public_url.as_ref());
@@ -65,10 +72,7 @@ fn refusal(model: &ViewModel) -> Html {
 }
 
 /// Returns the handler of a form, which sends the text of its field.
-pub(super) fn on_submit(
-    runtime: &Runtime,
-    message: fn(String) -> LectureMessage,
-) -> Callback<SubmitEvent> {
+fn on_submit(runtime: &Runtime, message: fn(String) -> LectureMessage) -> Callback<SubmitEvent> {
     let runtime = runtime.clone();
     Callback::from(move |event: SubmitEvent| {
         event.prevent_default();
@@ -78,15 +82,13 @@ pub(super) fn on_submit(
     })
 }
 
-#[derive(PartialEq, Properties)]
-pub(super) struct TypedFieldProps {
-    pub(super) initial: String,
-}
-
-/// A field for an address, which keeps what was typed while its form is rendered again.
-#[component]
-pub(super) fn TypedField(TypedFieldProps { initial }: &TypedFieldProps) -> Html {
-    html! { <input type="text" inputmode="url" value={initial.clone()} spellcheck="false" /> }
+/// Returns the handler that sends the app's public address.
+pub(super) fn on_address(
+    runtime: &Runtime,
+    message: fn(String) -> LectureMessage,
+) -> Callback<String> {
+    let runtime = runtime.clone();
+    Callback::from(move |address| runtime.send(message(address)))
 }
 
 /// Says what tells a lecture from others with its title.
@@ -186,7 +188,7 @@ fn list(runtime: &Runtime, model: &ViewModel, lectures: &[ListedLecture]) -> Htm
 }
 
 fn parts(runtime: &Runtime, model: &ViewModel, frame: &LectureFrame) -> Html {
-    let items = frame.lecture.parts.iter().enumerate().map(|(index, part)| {
+    let items = frame.lecture.parts.iter().enumerate().filter(|(_, part)| !part.is_empty()).map(|(index, part)| {
         html! {
             <li>
                 <button type="button" class="link" aria-current={(index == frame.stop.part).then_some("step")}

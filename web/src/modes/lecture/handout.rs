@@ -5,9 +5,10 @@ use ringside_language::{count, text};
 use ringside_viewer::modes::lecture::{LectureDialog, LectureMessage};
 use yew::prelude::*;
 
-use super::dialogs::{TypedField, on_submit};
+use super::dialogs::on_address;
 use super::{button, save};
 use crate::runs::export::pictures_for_handout;
+use crate::runs::public_address::PublicAddress;
 use crate::runtime::{Runtime, use_runtime};
 
 /// The time in which the browser lays a picture out and the app fits it to its room, in milliseconds.
@@ -19,8 +20,9 @@ pub(super) fn options(
     changed_count: usize,
     public_url: Option<&String>,
 ) -> Html {
+    let action = text!("Make the handout");
     html! {
-        <form class="lecture-form" onsubmit={on_submit(runtime, LectureMessage::BeginHandout)}>
+        <div class="lecture-form">
             <p>{ text!("One page with every step, to pass on or to print.") }</p>
             <p class="lecture-refusal" role="status">
                 if changed_count > 0 {
@@ -28,12 +30,13 @@ pub(super) fn options(
                         "# steps now run differently from their recording. Check them in the outline.") }
                 }
             </p>
-            if let Some(url) = public_url {
-                <p>{ text!("This app’s address works only on this computer. Type the address at which your students find the app, or the handout has no links.") }</p>
-                <label class="field">{ text!("Public address") }<TypedField initial={url.clone()} /></label>
+            if let Some(stored) = public_url.cloned() {
+                <PublicAddress {stored} {action} on_address={on_address(runtime, LectureMessage::BeginHandout)} />
+                <p>{ text!("Without an address, the handout has no links.") }</p>
+            } else {
+                <div>{ button(runtime, "primary", action, LectureMessage::BeginHandout(String::new())) }</div>
             }
-            <div><button type="submit" class="primary">{ text!("Make the handout") }</button></div>
-        </form>
+        </div>
     }
 }
 

@@ -13,7 +13,7 @@ use ringside_viewer::state::lecture::Stop;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use super::words::{focus_words, on_typing};
+use super::words::{FIRST_LETTERS, focus_words, on_typing};
 use super::{button, save_button, sharing_buttons};
 use crate::runtime::{Runtime, use_runtime};
 use crate::shell::{menu, menu_entry};
@@ -50,7 +50,6 @@ pub(super) fn Outline(OutlineProps { frame, is_typing_example }: &OutlineProps) 
         let timer = (*count > 0).then(|| Timeout::new(0, focus_words));
         move || drop(timer)
     });
-    let change = LectureMessage::Change;
     let is_outdated = frame.keeping.is_outdated();
     let parts = lecture
         .parts
@@ -67,7 +66,7 @@ pub(super) fn Outline(OutlineProps { frame, is_typing_example }: &OutlineProps) 
             </div>
             <div class="outline-actions">
                 <button type="button" class={(!is_outdated).then_some("primary")} disabled={is_outdated} aria-keyshortcuts="Alt+A A" title={text!("Add this moment to the lecture (A)")}
-                    onclick={runtime.send_callback(change(LectureChange::AddStep))}>{ text!("Add step") }</button>
+                    onclick={on_first_click(&runtime, LectureChange::AddStep)}>{ text!("Add step") }</button>
                 <button type="button" disabled={lecture.parts.is_empty()}
                     onclick={runtime.send_callback(LectureMessage::Present(Stop::default()))}>{ text!("Present") }</button>
             </div>
@@ -76,8 +75,8 @@ pub(super) fn Outline(OutlineProps { frame, is_typing_example }: &OutlineProps) 
                 <ol>{ for parts }</ol>
                 if let Some(hint) = hint(frame, *is_typing_example) { <p>{ hint }</p> }
                 <div class="outline-links">
-                    { button(&runtime, "link", text!("Add slide"), change(LectureChange::AddSlide)) }
-                    { button(&runtime, "link", text!("New part"), change(LectureChange::NewPart)) }
+                    <button type="button" class="link" onclick={on_first_click(&runtime, LectureChange::AddSlide)}>{ text!("Add slide") }</button>
+                    <button type="button" class="link" onclick={on_first_click(&runtime, LectureChange::NewPart)}>{ text!("New part") }</button>
                     { button(&runtime, "link", text!("Add a ready part"), LectureMessage::ShowReadyParts) }
                 </div>
             </div>
@@ -86,8 +85,21 @@ pub(super) fn Outline(OutlineProps { frame, is_typing_example }: &OutlineProps) 
                 { save_button(&runtime, "link") }
             </div>
             if !is_outdated { { keeping(&runtime, frame.keeping) } }
+            <input id={FIRST_LETTERS} class="visually-hidden" tabindex="-1" aria-hidden="true" oninput={on_typing(&runtime, LectureChange::SetWords)} />
         </aside>
     }
+}
+
+/// Returns the handler of a button that adds something, and so ignores the second click of a double click.
+fn on_first_click(runtime: &Runtime, change: LectureChange) -> Callback<MouseEvent> {
+    let send = runtime.send_callback(LectureMessage::Change(change));
+    Callback::from(move |event: MouseEvent| {
+        if event.detail() > 1 {
+            focus_words();
+        } else {
+            send.emit(event);
+        }
+    })
 }
 
 /// Says what the browser's storage has of the lecture.
@@ -112,7 +124,7 @@ fn hint(frame: &LectureFrame, is_typing_example: bool) -> Option<&'static str> {
     let part = frame.lecture.parts.get(frame.stop.part);
     if is_typing_example && (frame.is_away || part.is_none()) {
         Some(text!("Add step adds your whole example as a part."))
-    } else if part.is_none() {
+    } else if part.is_none_or(LecturePart::is_empty) {
         Some(text!(
             "Act first: write, crash a node, or open a view. Then click Add step wherever you want to stop and talk. In class, your actions play from one step to the next."
         ))
@@ -155,14 +167,14 @@ fn part_item(
     });
     html! {
         <li>
-            <div class={classes!("outline-row", (is_selected && part.is_ready()).then_some("is-selected"))}>
+            <div class={classes!("outline-row", (is_selected && part.steps.is_empty()).then_some("is-selected"))}>
                 if is_selected && **is_renaming {
                     <input type="text" dir="auto" value={part.title.clone()} maxlength={MAX_TITLE.to_string()} aria-label={text!("Title of the part")}
                         oninput={on_typing(runtime, LectureChange::SetPartTitle)} onkeydown={move |event| _ = on_key.emit(event)}
                         onfocus={|event: FocusEvent| event.target_unchecked_into::<HtmlInputElement>().select()}
                         onblur={end_renaming.reform(|_| false)} />
                 } else {
-                    <button type="button" class="outline-item" aria-current={(is_selected && part.is_ready()).then_some("step")}
+                    <button type="button" class="outline-item" aria-current={(is_selected && part.steps.is_empty()).then_some("step")}
                         onclick={runtime.send_callback(LectureMessage::GoTo(Stop::start_of(index)))}>
                         <b dir="auto">{ &part.title }{ check_mark(needs_check) }</b>{ " " }<small>{ size }</small>
                     </button>
@@ -237,7 +249,14 @@ fn step_menu(runtime: &Runtime, frame: &LectureFrame, step: &LectureStep) -> Htm
         <div>
             { menu_entry(STEP_MENU, text!("Present from here"), runtime.send_callback(LectureMessage::Present(frame.stop))) }
             if can_accept { { entry(text!("Accept the new run"), LectureChange::Accept) } }
-            if step.slide.is_none() { { entry(text!("Use this view"), LectureChange::UseThisView) } }
+            if !step.is_slide() { { entry(text!("Use this view"), LectureChange::UseThisView) } }
+            if step.is_beside {
+                { entry(text!("Delete the slide"), LectureChange::RemoveSlide) }
+            } else if step.slide.is_none() {
+                { entry(text!("Add a slide beside it"), LectureChange::PutSideBySide) }
+            } else if frame.lecture.run_at(part, index).is_some() {
+                { entry(text!("Show it beside the picture"), LectureChange::PutSideBySide) }
+            }
             if index > 0 || has_steps(&parts[..part]) { { entry(text!("Move up"), LectureChange::MoveStep { forward: false }) } }
             if has_later_step || has_steps(&parts[part + 1..]) { { entry(text!("Move down"), LectureChange::MoveStep { forward: true }) } }
             if has_later_step { { entry(text!("Record again from here"), LectureChange::RecordAgain) } }

@@ -1,7 +1,8 @@
 //! What takes the place of a lecture's picture: a slide, the lecture's end, or the reason why a step does not open.
+//! A slide can also stand beside the picture.
 
 use ringside_language::text;
-use ringside_teaching::lecture::{MAX_SLIDE, slide_html};
+use ringside_teaching::lecture::slide_html;
 use ringside_viewer::ViewModel;
 use ringside_viewer::modes::lecture::{LectureChange, Slide};
 use web_sys::HtmlElement;
@@ -15,13 +16,15 @@ use crate::runtime::Runtime;
 /// The largest letters of a slide, as shares of its room's height and width.
 const MAX_SHARE_OF_HEIGHT: f64 = 0.068;
 const MAX_SHARE_OF_WIDTH: f64 = 0.055;
+/// The same for the width of the column beside a picture.
+const MAX_SHARE_OF_COLUMN: f64 = 0.075;
 /// The smallest letters, in pixels. A slide that does not fit with them scrolls.
 const LEAST_PX: f64 = 9.0;
 
 pub(crate) fn lecture_slide(runtime: &Runtime, model: &ViewModel) -> Html {
     let Some(frame) = &model.snapshot.lecture else { return Html::default() };
     let sentence = |words: String, below: Html| {
-        html! { <div class="slide is-sentence"><p role="status" dir="auto">{ words }</p>{ below }</div> }
+        html! { <div class="slide is-alone is-sentence"><p role="status" dir="auto">{ words }</p>{ below }</div> }
     };
     match &frame.slide {
         Some(Slide::Broken(reason)) => return sentence(reason.clone(), Html::default()),
@@ -35,14 +38,15 @@ pub(crate) fn lecture_slide(runtime: &Runtime, model: &ViewModel) -> Html {
         _ => {}
     }
     let markdown = frame.shown_step().and_then(|step| step.slide.clone()).unwrap_or_default();
+    let is_beside = frame.slide.is_none();
     html! {
-        <div class="slide">
+        <div class={if is_beside { "slide is-beside" } else { "slide is-alone" }}>
             if frame.is_editing && !frame.keeping.is_outdated() {
-                <textarea class="words-field" value={markdown.clone()} maxlength={MAX_SLIDE.to_string()} dir="auto"
+                <textarea class="words-field" value={markdown.clone()} dir="auto"
                     aria-label={text!("The slide’s text, in Markdown")} placeholder={text!("# A heading\n- a point\n- a **bold** point")}
                     oninput={on_typing(runtime, LectureChange::SetSlide)} onkeydown={leave_on(&["Escape"])} />
             }
-            <FittedSlide {markdown} is_announced={!frame.is_editing} />
+            <FittedSlide {markdown} {is_beside} is_announced={!frame.is_editing} />
         </div>
     }
 }
@@ -50,20 +54,27 @@ pub(crate) fn lecture_slide(runtime: &Runtime, model: &ViewModel) -> Html {
 #[derive(PartialEq, Properties)]
 struct FittedSlideProps {
     markdown: String,
+    is_beside: bool,
     is_announced: bool,
 }
 
 #[component]
-fn FittedSlide(FittedSlideProps { markdown, is_announced }: &FittedSlideProps) -> Html {
+fn FittedSlide(FittedSlideProps { markdown, is_beside, is_announced }: &FittedSlideProps) -> Html {
     let room = use_node_ref();
     let page = use_node_ref();
-    use_effect_with((room.clone(), page.clone(), markdown.clone()), |(room, page, _)| {
-        let elements = room.cast::<HtmlElement>().zip(page.cast::<HtmlElement>());
-        let fit = move || elements.iter().for_each(|(room, page)| fit_letters(room, page));
-        fit();
-        let watcher = ResizeWatcher::watch(room.cast().as_ref(), fit);
-        move || drop(watcher)
-    });
+    use_effect_with(
+        (room.clone(), page.clone(), *is_beside, markdown.clone()),
+        |(room, page, is_beside, _)| {
+            let share_of_width = if *is_beside { MAX_SHARE_OF_COLUMN } else { MAX_SHARE_OF_WIDTH };
+            let elements = room.cast::<HtmlElement>().zip(page.cast::<HtmlElement>());
+            let fit = move || {
+                elements.iter().for_each(|(room, page)| fit_letters(room, page, share_of_width));
+            };
+            fit();
+            let watcher = ResizeWatcher::watch(room.cast().as_ref(), fit);
+            move || drop(watcher)
+        },
+    );
     html! {
         <div ref={room} class="slide-room">
             <div ref={page} class="slide-page" dir="auto" role={is_announced.then_some("status")}>
@@ -74,10 +85,10 @@ fn FittedSlide(FittedSlideProps { markdown, is_announced }: &FittedSlideProps) -
 }
 
 /// Gives a slide the largest letters with which it fits. Their size is relative to the room, so it also fits the second window.
-fn fit_letters(room: &HtmlElement, page: &HtmlElement) {
+fn fit_letters(room: &HtmlElement, page: &HtmlElement, share_of_width: f64) {
     let width = f64::from(room.client_width().max(1));
     let height = f64::from(room.client_height().max(1));
-    let mut size_px = (MAX_SHARE_OF_HEIGHT * height).min(MAX_SHARE_OF_WIDTH * width);
+    let mut size_px = (MAX_SHARE_OF_HEIGHT * height).min(share_of_width * width);
     loop {
         let size =
             format!("min({:.2}cqw, {:.2}cqh)", 100.0 * size_px / width, 100.0 * size_px / height);

@@ -2,12 +2,15 @@
 
 use gloo::utils::document;
 use js_sys::Reflect;
-use ringside_lab::story::RingDetail;
+use ringside_lab::story::Detail;
 use ringside_language::text;
-use ringside_teaching::lecture::{LectureStep, MAX_WORDS};
+use ringside_teaching::lecture::LectureStep;
 use ringside_viewer::ViewModel;
 use ringside_viewer::guide::ShownCaption;
 use ringside_viewer::modes::lecture::{LectureChange, LectureMessage};
+use ringside_viewer::state::emphasis::{Emphasis, MAX_NOTE};
+use wasm_bindgen::JsCast;
+use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
 use super::button;
@@ -15,13 +18,14 @@ use crate::runtime::{Runtime, use_runtime};
 use crate::shell::{VIEW_BODY, caption_content, menu, sentence_with};
 use crate::widgets::{focus, is_focus_lost};
 
-/// The element id of the menu "Show".
+/// The element ids of the menus "Show" and "Notes".
 const SHOW_MENU: &str = "show-menu";
+const NOTES_MENU: &str = "notes-menu";
 
 /// Returns the handler of a field, which sends its text as a change.
 pub(super) fn on_typing(
     runtime: &Runtime,
-    change: fn(String) -> LectureChange,
+    change: impl Fn(String) -> LectureChange + 'static,
 ) -> Callback<InputEvent> {
     let runtime = runtime.clone();
     Callback::from(move |event: InputEvent| {
@@ -32,9 +36,20 @@ pub(super) fn on_typing(
     })
 }
 
-/// Puts the cursor into the field of the words or of the slide.
+/// The element id of a hidden field. It takes the letters that are typed after `A`, until the field of the words is rendered.
+pub(crate) const FIRST_LETTERS: &str = "first-letters";
+
+/// Puts the cursor into the field of the slide or else of the words, after the letters that were typed meanwhile.
 pub(super) fn focus_words() {
-    focus(document().query_selector(".words-field").ok().flatten());
+    let find = |selector| document().query_selector(selector).ok().flatten();
+    let field = find(".slide .words-field").or_else(|| find(".words-field"));
+    let typing = document().active_element().filter(|active| active.id() == FIRST_LETTERS);
+    if let Some((field, typing)) = field.as_ref().zip(typing) {
+        let typing: HtmlInputElement = typing.unchecked_into();
+        field.unchecked_ref::<HtmlTextAreaElement>().set_value(&typing.value());
+        typing.set_value("");
+    }
+    focus(field);
 }
 
 /// Returns the handler that leaves a field at one of these keys.
@@ -66,21 +81,65 @@ fn field(runtime: &Runtime, step: &LectureStep, headline: &str) -> Html {
     let placeholder = if headline.is_empty() { text!("Your words") } else { headline }.to_owned();
     let set_words = |words: String| LectureChange::SetWords(words.replace('\n', " "));
     html! {
-        <textarea class="words-field" rows="1" value={step.words.clone()} {placeholder} dir="auto" maxlength={MAX_WORDS.to_string()}
+        <textarea class="words-field" rows="1" value={step.words.clone()} {placeholder} dir="auto"
             aria-label={text!("Your words")} title={text!("Your words")} style={format!("--letters:{}", headline.chars().count().div_ceil(2).max(1))}
             oninput={on_typing(runtime, set_words)} onkeydown={leave_on(&["Enter", "Escape"])} />
     }
 }
 
-fn detail_name(detail: RingDetail) -> &'static str {
+fn detail_name(detail: Detail) -> &'static str {
     match detail {
-        RingDetail::Walk => text!("Replicas"),
-        RingDetail::People => text!("People"),
-        RingDetail::Clocks => text!("Clocks"),
-        RingDetail::Votes => text!("Votes"),
-        RingDetail::OtherKeys => text!("Other keys"),
-        RingDetail::Shares => text!("The bars of Ranges"),
-        RingDetail::Flags => text!("“Stale” and “concurrent”"),
+        Detail::Key => text!("The key"),
+        Detail::Walk => text!("Replicas"),
+        Detail::People => text!("People"),
+        Detail::Arrows => text!("Arrows"),
+        Detail::Quorums => text!("Quorums"),
+        Detail::Clocks | Detail::VersionClocks => text!("Clocks"),
+        Detail::Votes => text!("Votes"),
+        Detail::VoteTimes => text!("The votes’ times"),
+        Detail::OtherKeys => text!("Other keys"),
+        Detail::Shares => text!("The bars"),
+        Detail::ReplicaCircles => text!("The replicas’ circles"),
+        Detail::Ticks => text!("Ticks"),
+        Detail::Counts => text!("Counts"),
+        Detail::Holders => text!("Holders"),
+        Detail::Shapes => text!("Shapes"),
+        Detail::Flags => text!("“Stale” and “concurrent”"),
+        Detail::StaleReads => text!("Stale reads"),
+        Detail::FailedRequests => text!("Failed requests"),
+        Detail::Latency => text!("Latency"),
+        Detail::StaleReplicas => text!("Stale replicas"),
+        Detail::Conflicts => text!("Conflicts"),
+        Detail::LostWrites => text!("Lost writes"),
+        Detail::RefusedHints => text!("Refused hints"),
+        Detail::MissedOwnWrites => text!("Own write missed"),
+        Detail::StateLine => text!("N, R, W and the mechanisms"),
+    }
+}
+
+/// Renders the menu with a field for the note on each highlighted thing.
+fn notes(runtime: &Runtime, emphasis: &Emphasis) -> Html {
+    let field = |thing: &String| {
+        let plot = Detail::ALL.iter().find(|detail| detail.name() == thing);
+        let typed = emphasis
+            .notes
+            .iter()
+            .find(|(other, _)| other == thing)
+            .map_or_default(|(_, text)| text.clone());
+        let owned = thing.clone();
+        html! {
+            <label key={thing.clone()}>
+                <bdi>{ plot.map_or(thing.as_str(), |plot| detail_name(*plot)) }</bdi>
+                <input type="text" dir="auto" value={typed} maxlength={MAX_NOTE.to_string()}
+                    oninput={on_typing(runtime, move |note| LectureChange::SetNote { name: owned.clone(), note })} />
+            </label>
+        }
+    };
+    html! {
+        <>
+            <button type="button" popovertarget={NOTES_MENU}>{ text!("Notes") }</button>
+            { menu(NOTES_MENU, text!("Your notes in the picture"), html! { <div>{ for emphasis.highlighted.iter().map(field) }</div> }) }
+        </>
     }
 }
 
@@ -92,19 +151,14 @@ fn tools(runtime: &Runtime, model: &ViewModel) -> Html {
         html! { <label><input type="checkbox" checked={is_shown} {onchange} />{ label }</label> }
     };
     let shows_sentence = model.spoken_sentence.is_none();
-    let is_listed = |detail: &RingDetail| match detail {
-        RingDetail::Shares => model.layout.shows_ranges() || selection.hides(*detail),
-        RingDetail::Flags => selection.hides(*detail),
-        _ => true,
-    };
-    let details = RingDetail::ALL.into_iter().filter(is_listed).map(|detail| {
+    let details = model.details().map(|detail| {
         let is_hidden = selection.hides(detail);
         tick(detail_name(detail), !is_hidden, LectureChange::ShowDetail(detail, is_hidden))
     });
     let entries = html! {
         <div>
             { tick(text!("The app’s sentence"), shows_sentence, LectureChange::ShowSentence(!shows_sentence)) }
-            <fieldset><legend>{ text!("On the ring") }</legend>{ for details }</fieldset>
+            <fieldset><legend>{ model.layout.picture().title() }</legend>{ for details }</fieldset>
         </div>
     };
     html! {
@@ -113,6 +167,7 @@ fn tools(runtime: &Runtime, model: &ViewModel) -> Html {
             { menu(SHOW_MENU, text!("What the step shows"), entries) }
             <HighlightButton is_picking={selection.is_picking} />
             if !selection.emphasis.highlighted.is_empty() && !selection.is_picking {
+                { notes(runtime, &selection.emphasis) }
                 { button(runtime, "link", text!("Remove the highlight"), LectureMessage::Change(LectureChange::ClearHighlight)) }
             }
         </div>

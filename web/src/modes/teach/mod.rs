@@ -26,8 +26,8 @@ pub(crate) fn teach_screen(runtime: &Runtime, model: &ViewModel) -> Html {
     styles::add(include_str!("../../../../static/styles/teach.css"));
     let Some(frame) = &model.snapshot.teach else { return Html::default() };
     let page = match &frame.page {
-        TeachPage::Overview { copied } => {
-            overview::overview(runtime, &frame.catalogue, copied.as_ref())
+        TeachPage::Overview { copying } => {
+            overview::overview(runtime, &frame.catalogue, copying.as_ref())
         }
         TeachPage::Worksheet { html, has_key } => worksheet(runtime, html.clone(), *has_key),
         TeachPage::Class(class) => class::class(runtime, &frame.catalogue, class),

@@ -10,14 +10,16 @@ use ringside_viewer::LayoutMessage;
 use ringside_viewer::modes::example::ExampleMessage;
 use ringside_viewer::modes::lecture::LectureMessage;
 use ringside_viewer::modes::lesson::LessonMessage;
-use ringside_viewer::modes::teach::{Catalogue, TeachMessage};
+use ringside_viewer::modes::teach::{Catalogue, Copying, TeachMessage};
 use ringside_viewer::runs::navigation::RunMessage;
+use ringside_viewer::runs::share::is_local;
 use ringside_viewer::state::notice::Notice;
 use ringside_viewer::state::puzzle_address::{ALL, GRADE, TEACH_PREFIX};
 use yew::prelude::*;
 
 use super::{button, go_to, levels_field, table};
-use crate::browser::{build, files, offline};
+use crate::browser::{build, files, offline, url};
+use crate::runs::public_address::PublicAddress;
 use crate::runtime::Runtime;
 use crate::shell::keep_offline;
 use crate::widgets::manual_link;
@@ -25,7 +27,7 @@ use crate::widgets::manual_link;
 pub(super) fn overview(
     runtime: &Runtime,
     catalogue: &Catalogue,
-    copied: Option<&(String, String)>,
+    copying: Option<&Copying>,
 ) -> Html {
     let row = |name: &str, title: &str, cells: Html| {
         html! {
@@ -33,10 +35,10 @@ pub(super) fn overview(
                 <tr>
                     <th scope="row">{ title }</th>
                     { cells }
-                    <td>{ button("link", text!("Copy the assignment"), runtime.send_callback(TeachMessage::CopyAssignment(name.to_owned()))) }</td>
+                    <td>{ button("link", text!("Copy the assignment"), runtime.send_callback(TeachMessage::CopyAssignment { name: name.to_owned(), typed_url: None })) }</td>
                 </tr>
-                if let Some((_, text)) = copied.filter(|(copied, _)| copied == name) {
-                    <tr><td colspan="5" class="teach-assignment">{ text }</td></tr>
+                if let Some(content) = copying.and_then(|copying| assignment(runtime, name, copying)) {
+                    <tr><td colspan="5" class="teach-assignment">{ content }</td></tr>
                 }
             </>
         }
@@ -178,4 +180,29 @@ fn lesson_cells(runtime: &Runtime, lesson: &Arc<Lesson>) -> Html {
 
 fn worksheet_button(runtime: &Runtime, lesson: &Lesson) -> Html {
     button("link", text!("Worksheet"), go_to(runtime, &format!("{TEACH_PREFIX}{}", lesson.name)))
+}
+
+/// Renders the copied assignment or the question for the app's public address, if that is about the assignment with this name.
+fn assignment(runtime: &Runtime, of_row: &str, copying: &Copying) -> Option<Html> {
+    match copying.clone() {
+        Copying::AwaitsAddress { name, stored } if name == of_row => {
+            let runtime = runtime.clone();
+            let on_address = move |address| {
+                runtime.send(TeachMessage::CopyAssignment {
+                    name: name.clone(),
+                    typed_url: Some(address),
+                });
+            };
+            Some(
+                html! { <PublicAddress {stored} action={text!("Copy the assignment")} {on_address} /> },
+            )
+        }
+        Copying::Done { name, text } if name == of_row => Some(html! {
+            <>
+                <p>{ text }</p>
+                if is_local(&url::page()) { { button("link", text!("Change the address"), runtime.send_callback(TeachMessage::ChangeAddress(name))) } }
+            </>
+        }),
+        _ => None,
+    }
 }

@@ -14,8 +14,27 @@ const PRIVATE: &str =
     ".bar > :not(h1), dialog, [popover], .lesson-card, .script, #caption-choices, .words-field";
 /// What Stage at rest leaves out of the other screens.
 const CONTROLS: &str = ".side:not(.example) > :not(.side-panel), .view-bar, .line, .stage-controls";
+/// The parts of a picture that change in nearly every frame, and are then copied alone.
+pub(super) const PARTS: &str = ".view-body :is([data-group], .moving, .flying)";
 /// The attributes of the document that the second window takes over.
 pub(super) const DOCUMENT_ATTRIBUTES: [&str; 2] = ["lang", "data-theme"];
+
+/// Returns what brings the copy up to date after changes in some elements, or `None` if it has none of them.
+pub(super) fn of_changes(mut changed: Vec<Element>, stage: Stage) -> Option<Signal> {
+    let enclosing = |element: &Element, selector| element.closest(selector).ok().flatten();
+    changed.dedup();
+    changed.retain(|element| stage.projects_controls || enclosing(element, CONTROLS).is_none());
+    let Some(parts) =
+        changed.iter().map(|element| enclosing(element, PARTS)).collect::<Option<Vec<_>>>()
+    else {
+        return Some(of_screen(stage));
+    };
+    let all = (0..).zip(find_all(&gloo::utils::document_element(), PARTS));
+    let copies = all
+        .filter(|(_, part)| parts.contains(part))
+        .map(|(index, part)| (index, part.outer_html()));
+    (!parts.is_empty()).then(|| Signal::Parts(copies.collect()))
+}
 
 pub(super) fn of_screen(stage: Stage) -> Signal {
     let document = gloo::utils::document_element();

@@ -55,16 +55,19 @@ fn Sender() -> Html {
                         runtime.send(shortcut);
                     }
                 }
-                Signal::SenderClosed | Signal::Screen(_) | Signal::Frame => {}
+                Signal::SenderClosed | Signal::Screen(_) | Signal::Parts(_) | Signal::Frame => {}
             }
         });
         let runtime = runtime.clone();
         let farewell = post_when_closing(&channel, Signal::SenderClosed);
         // The second window may have asked before this part of the app had loaded.
         channel.post(&copy::of_screen(runtime.model().stage));
-        let watcher = ChangeWatcher::watch(move || {
-            if runtime.model().stage.has_second_window {
-                channel.post(&copy::of_screen(runtime.model().stage));
+        let watcher = ChangeWatcher::watch(move |changed| {
+            let stage = runtime.model().stage;
+            if stage.has_second_window
+                && let Some(signal) = copy::of_changes(changed, stage)
+            {
+                channel.post(&signal);
             }
         });
         move || drop((watcher, farewell))
@@ -79,10 +82,13 @@ fn Receiver() -> Html {
         let root: Element = root.cast().expect("the component has rendered its element");
         // A window keeps its name through a reload.
         let name = gloo::utils::window().name().unwrap_or_default();
-        let channel = Channel::open(&name, move |_, signal| match signal {
+        let channel = Channel::open(&name, move |channel, signal| match signal {
             Signal::Screen(screen) => patch::show(&root, &screen),
+            Signal::Parts(parts) => _ = patch::show_parts(&root, &parts),
             Signal::SenderClosed => root.set_inner_html(""),
-            Signal::ReceiverOpened | Signal::ReceiverClosed | Signal::Frame | Signal::Key(_) => {}
+            // Another second window has closed, and the first window must not stop sending.
+            Signal::ReceiverClosed => channel.post(&Signal::ReceiverOpened),
+            Signal::ReceiverOpened | Signal::Frame | Signal::Key(_) => {}
         });
         channel.post(&Signal::ReceiverOpened);
         let farewell = post_when_closing(&channel, Signal::ReceiverClosed);

@@ -6,7 +6,7 @@ use js_sys::Reflect;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Element, Node};
 
-use super::copy::{DOCUMENT_ATTRIBUTES, context_of, find_all};
+use super::copy::{DOCUMENT_ATTRIBUTES, PARTS, context_of, find_all};
 use crate::browser::styles;
 use crate::browser::windows::Screen;
 
@@ -18,6 +18,20 @@ pub(super) fn show(root: &Element, screen: &Screen) {
         // The class must not see a screen that is half old.
         root.set_inner_html("");
     }
+}
+
+/// Updates some parts of the picture. The copy has the same parts as the screen, because any other change copies everything.
+pub(super) fn show_parts(root: &Element, parts: &[(u32, String)]) -> Option<()> {
+    let all = root.query_selector_all(PARTS).ok()?;
+    for (index, html) in parts {
+        let shown: Element = all.item(*index)?.unchecked_into();
+        // The kind of its parent says whether it is HTML or SVG.
+        let parent: Element = shown.parent_node()?.clone_node().ok()?.unchecked_into();
+        parent.set_inner_html(html);
+        let wanted = parent.first_element_child()?;
+        patch_attributes(&shown, &wanted).and_then(|()| patch_children(&shown, &wanted)).ok()?;
+    }
+    Some(())
 }
 
 fn update(root: &Element, screen: &Screen) -> Result<(), JsValue> {

@@ -34,8 +34,7 @@ pub(crate) fn fault_buttons(runtime: &Runtime, snapshot: &Snapshot) -> [Html; 3]
     let node = if let Some(down) = snapshot.restartable_node() {
         button(text!("Restart {node}", node = down), Some(Command::Restart(down).into()), None)
     } else {
-        let replica = frame.key.as_ref().and_then(|key| key.replicas.first());
-        let command = replica.map(|replica| Command::Crash(replica.node).into());
+        let command = snapshot.node_to_crash().map(|node| Command::Crash(node).into());
         button(text!("Crash a node").to_owned(), command, Some(text!("Type a key first.")))
     };
     [network, node, button(text!("Add a node").to_owned(), Some(Message::AddNode), None)]

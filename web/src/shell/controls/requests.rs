@@ -181,7 +181,7 @@ impl RequestControls {
                     </form>
                 }
                 <button type="button" aria-label={options.title()} title={options.title()}
-                    onclick={runtime.send_callback(LayoutMessage::ShowPanel(Some(options)))}>{ "…" }</button>
+                    onclick={runtime.callback(move |runtime| runtime.send(LayoutMessage::ShowPanel((runtime.model().layout.panel != Some(options)).then_some(options))))}>{ "…" }</button>
             </div>
         }
     }

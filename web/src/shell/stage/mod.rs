@@ -14,6 +14,7 @@ use super::controls::{
 };
 use super::time::play_button;
 use crate::browser::styles;
+use crate::browser::wake_lock::WakeLock;
 use crate::runtime::Runtime;
 use resting::Resting;
 
@@ -22,9 +23,21 @@ const STYLES: &str = include_str!("../../../../static/styles/stage.css");
 /// Renders the bar. In any other layout, only the second window shows it, and needs only its line of state.
 pub(crate) fn stage_bar(runtime: &Runtime, model: &ViewModel) -> Html {
     styles::add(STYLES);
-    if !model.stage.has_bar() && !model.stage.has_second_window {
-        return Html::default();
-    }
+    let has_bar = model.stage.has_bar() || model.stage.has_second_window;
+    html! { <>if model.stage.is_projected { <KeepAwake /> } if has_bar { { bar(runtime, model) } }</> }
+}
+
+/// Keeps the display awake for as long as it is rendered.
+#[component]
+fn KeepAwake() -> Html {
+    use_effect_with((), |()| {
+        let lock = WakeLock::hold();
+        move || drop(lock)
+    });
+    Html::default()
+}
+
+fn bar(runtime: &Runtime, model: &ViewModel) -> Html {
     let state = model.state_line();
     html! {
         <footer class="stage-bar">
@@ -32,7 +45,7 @@ pub(crate) fn stage_bar(runtime: &Runtime, model: &ViewModel) -> Html {
             <p class="stage-state" aria-hidden="true">
                 <>{ for state.quorum.iter().map(|size| html! { <b>{ size }</b> }) }</>
                 <span>{ state.settings.join(" · ") }</span>
-                <bdi>{ state.place }</bdi>
+                <small><bdi>{ state.title }</bdi>{ state.position }</small>
             </p>
             if model.stage.has_bar() && !model.guide.shows_figure() { { controls(runtime, model) } }
             if model.stage.controls == Controls::RestingBar { <Resting /> }

@@ -7,23 +7,28 @@ use ringside_lab::format::fixed;
 use ringside_language::text;
 use ringside_planning::compare::{Cell, Column, Place, QuorumChoice, Situation, Verdict};
 use ringside_viewer::LayoutMessage;
+use ringside_viewer::drawing::scene::Highlight;
 use ringside_viewer::views::compare::{CompareFrame, CompareMessage};
 use yew::prelude::*;
 
 use super::details::save_markdown;
 use crate::runtime::{Runtime, use_runtime};
+use crate::views::picture::RowHighlight;
 
 #[derive(PartialEq, Properties)]
 pub(super) struct MeasuredTableProps {
     pub(super) frame: Rc<CompareFrame>,
+    pub(super) highlight: Highlight,
 }
 
 /// The table. Where it is narrow, the styles show one fault's column, and the buttons that choose it.
 #[component]
-pub(super) fn MeasuredTable(MeasuredTableProps { frame }: &MeasuredTableProps) -> Html {
+pub(super) fn MeasuredTable(MeasuredTableProps { frame, highlight }: &MeasuredTableProps) -> Html {
     let runtime = use_runtime();
     let chosen = use_state(|| Situation::Node);
     let table = &frame.table;
+    let highlight =
+        RowHighlight::new(highlight, table.choices().into_iter().map(QuorumChoice::label));
     let faults = &table.columns()[1..];
     let shown = if faults.iter().any(|column| column.situation == *chosen) {
         *chosen
@@ -54,6 +59,7 @@ pub(super) fn MeasuredTable(MeasuredTableProps { frame }: &MeasuredTableProps) -
             <small class="measured-conditions">{ table.describe_conditions(frame.survival) }</small>
             <div class="view-tools measured-faults">{ for faults.iter().map(fault_button) }</div>
             <table aria-label={text!("Choices of N, R and W")} aria-busy={frame.percent.is_some().to_string()}>
+                { highlight.caption() }
                 <thead>
                     <tr>
                         <th scope="col">{ format!("N {}", table.present().quorum.n()) }<small>{ text!("read / write") }</small></th>
@@ -64,7 +70,7 @@ pub(super) fn MeasuredTable(MeasuredTableProps { frame }: &MeasuredTableProps) -
                         { for faults.iter().map(heading) }
                     </tr>
                 </thead>
-                <tbody>{ for table.choices().into_iter().map(|choice| row(&runtime, frame, choice, shown)) }</tbody>
+                <tbody>{ for table.choices().into_iter().map(|choice| row(&runtime, frame, choice, shown, &highlight)) }</tbody>
             </table>
             <p>
                 <small>{ table.describe_traffic() }</small>
@@ -80,7 +86,14 @@ pub(super) fn MeasuredTable(MeasuredTableProps { frame }: &MeasuredTableProps) -
     }
 }
 
-fn row(runtime: &Runtime, frame: &CompareFrame, choice: QuorumChoice, shown: Situation) -> Html {
+fn row(
+    runtime: &Runtime,
+    frame: &CompareFrame,
+    choice: QuorumChoice,
+    shown: Situation,
+    highlight: &RowHighlight,
+) -> Html {
+    let name = choice.label();
     let table = &frame.table;
     let is_present = choice == table.present();
     let is_best = frame.answer.as_ref().is_some_and(|answer| answer.recommended == Some(choice));
@@ -97,20 +110,21 @@ fn row(runtime: &Runtime, frame: &CompareFrame, choice: QuorumChoice, shown: Sit
             <td class={classes!(other, is_miss.then_some("is-miss"))}>
                 <button type="button" title={text!("Watch this run")}
                     aria-label={(cell.verdict == Verdict::Meets).then(|| cell.lines().join(", ").replace('✓', text!("meets the SLOs")))}
-                    onclick={runtime.send_callback(CompareMessage::Watch(Place { choice, situation }))}>
+                    onclick={runtime.send_callback(highlight.click(&name, CompareMessage::Watch(Place { choice, situation })))}>
                     { for cell.lines().into_iter().map(|line| html! { <span>{ line }{ " " }</span> }) }
                 </button>
             </td>
         }
     };
     html! {
-        <tr aria-current={is_present.then_some("true")} class={is_best.then_some("is-best")}>
+        <tr aria-current={is_present.then_some("true")} class={classes!(is_best.then_some("is-best"), highlight.class(&name))}>
             <th scope="row">
-                <button type="button" title={text!("Use {choice}", choice = choice.label())} onclick={runtime.send_callback(choice.command())}>
+                <button type="button" title={text!("Use {choice}", choice = choice.label())} onclick={runtime.send_callback(highlight.click(&name, choice.command()))}>
                     { choice.label() }{ " " }
                     if is_present { <small>{ text!("now") }{ " " }</small> }
                     if choice.levels == Levels::default() { <small class="measured-levels">{ choice.name() }</small> }
                 </button>
+                { highlight.note(&name) }
             </th>
             <td class="measured-wait is-other">{ read_median }</td>
             { for waits.map(|wait| html! { <td class="measured-wait">{ wait }</td> }) }

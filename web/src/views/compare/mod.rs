@@ -38,7 +38,9 @@ pub(crate) fn compare_view(runtime: &Runtime, model: &ViewModel) -> Html {
         </>
     };
     let table = match &model.snapshot.view_frame {
-        ViewFrame::Compare(frame) => html! { <MeasuredTable frame={frame.clone()} /> },
+        ViewFrame::Compare(frame) => {
+            html! { <MeasuredTable frame={frame.clone()} highlight={model.selection.highlight()} /> }
+        }
         _ if is_measured => Html::default(),
         _ => overview::overview(runtime, model),
     };

@@ -8,6 +8,7 @@ use ringside_viewer::{ViewModel, format};
 use yew::prelude::*;
 
 use crate::runtime::Runtime;
+use crate::views::picture::RowHighlight;
 
 pub(super) fn overview(runtime: &Runtime, model: &ViewModel) -> Html {
     let in_force = QuorumChoice::of(&model.snapshot.frame);
@@ -15,7 +16,12 @@ pub(super) fn overview(runtime: &Runtime, model: &ViewModel) -> Html {
     let choices = in_force.rows(placement);
     let longest_ms =
         choices.iter().flat_map(|choice| p99_ms(model, *choice)).flatten().fold(0.0, f64::max);
+    let highlight = RowHighlight::new(
+        &model.selection.highlight(),
+        choices.iter().map(|choice| choice.label()),
+    );
     let row = |choice: &QuorumChoice| {
+        let name = choice.label();
         let r = choice.quorum.r();
         let w = choice.quorum.w();
         // With data centres, several rows have the same R and W.
@@ -38,10 +44,12 @@ pub(super) fn overview(runtime: &Runtime, model: &ViewModel) -> Html {
         };
         let is_bad = strength.is_some_and(|strength| strength != Strength::Kept);
         html! {
-            <tr aria-current={(*choice == in_force).then_some("true")} onclick={runtime.send_callback(choice.command())}>
+            <tr aria-current={(*choice == in_force).then_some("true")} class={highlight.class(&name)}
+                onclick={runtime.send_callback(highlight.click(&name, choice.command()))}>
                 <th scope="row">
                     <button type="button" title={guarantee.map(|guarantee| guarantee.effect(choice.quorum))}
                         aria-label={label}>{ format!("R {r}, W {w}") }</button>
+                    { highlight.note(&name) }
                 </th>
                 <td class="overview-levels">{ choice.name() }</td>
                 <td class={is_bad.then_some("is-bad")}>{ stale }</td>
@@ -52,6 +60,7 @@ pub(super) fn overview(runtime: &Runtime, model: &ViewModel) -> Html {
     };
     html! {
         <table class={classes!("overview", placement.map(|_| "has-centres"))} aria-label={text!("Choices of N, R and W")}>
+            { highlight.caption() }
             <thead>
                 <tr>
                     <th scope="col">{ format!("N {}", in_force.quorum.n()) }</th>

@@ -3,6 +3,7 @@
 use ringside_lab::{Command, Settings};
 use ringside_language::text;
 use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::state::stage::Controls;
 use ringside_viewer::{LayoutMessage, Message, ViewModel};
 use yew::prelude::*;
 
@@ -58,7 +59,11 @@ pub(crate) fn buttons(runtime: &Runtime, tools: Vec<Tool>) -> Html {
 /// Renders the controls of a view. Above the bar of Stage they share the row of the offers, and take no row of their own.
 pub(crate) fn view_tools(model: &ViewModel, tools: Html) -> Html {
     let tools = html! { <div class="view-tools">{ tools }</div> };
-    if model.stage.has_bar() { create_portal(tools, place_beside_offers()) } else { tools }
+    match model.stage.controls {
+        Controls::Ordinary | Controls::All => tools,
+        Controls::Bar | Controls::RestingBar => create_portal(tools, place_beside_offers()),
+        Controls::Reader => Html::default(),
+    }
 }
 
 /// Renders a view with its buttons. "Details" opens and closes a panel, if the view has one.
@@ -74,6 +79,8 @@ pub(crate) fn view_frame(
         Callback::from(move |event: KeyboardEvent| {
             if keys::scoped_action(KeyScope::Panel, &event.key()) == Some(ScopedAction::Leave)
                 && !runtime.model().guide.shows_figure()
+                && !runtime.model().selection.is_picking
+                && !runtime.model().is_presenting_lecture()
             {
                 // Elsewhere this key deselects the selected nodes.
                 event.stop_propagation();

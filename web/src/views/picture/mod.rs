@@ -8,4 +8,5 @@ mod scene;
 
 pub(crate) use drawn::{DrawnScene, SceneSource, use_scene};
 pub(crate) use frame::{Tool, buttons, details_button, setting_tool, view_frame, view_tools};
+pub(crate) use picks::RowHighlight;
 pub(crate) use scene::ScenePicture;

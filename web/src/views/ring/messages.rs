@@ -72,7 +72,7 @@ pub(crate) fn FlyingMessages(props: &FlyingMessagesProps) -> Html {
             if has_canvas {
                 <canvas ref={element} class="over" width="0" height="0" aria-hidden="true" />
             }
-            <div style={drawn.font_style()}>
+            <div class="flying" style={drawn.font_style()}>
                 { for messages.iter().map(|placed| message(&runtime, placed, props, has_menu(placed))) }
             </div>
             if let Some(placed) = messages.iter().find(|placed| has_menu(placed)) {

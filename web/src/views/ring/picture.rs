@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_lab::story::{Picture, RingDetail};
+use ringside_lab::story::{Detail, Picture};
 use ringside_lab::{MAX_NODES, NodeId, Scenario};
 use ringside_language::text;
 use ringside_viewer::drawing::scene::BarButton;
@@ -236,7 +236,7 @@ pub(crate) fn node_buttons(runtime: &Runtime, drawn: &DrawnScene, layout: &RingL
     let state_of = |node: NodeId| model.snapshot.frame.nodes.get(node.index());
     let node_button = |placed: &PlacedNode| {
         let node = placed.node;
-        let shows_replicas = !model.selection.hides(RingDetail::Walk);
+        let shows_replicas = !model.selection.hides(Detail::Walk);
         let name = describe_node(&model.snapshot.frame, state_of(node)?, shows_replicas);
         Some(html! {
             <NodeButton key={node.0} {node} {name} style={drawn.style_over(placed.disc.bounds())}

@@ -6,10 +6,12 @@ use std::rc::Rc;
 use ringside_lab::frame::NodeGroup;
 use ringside_language::text;
 use ringside_viewer::SelectionMessage;
+use ringside_viewer::drawing::scene::Highlight;
 use ringside_viewer::views::staleness::{NodeColumn, NodeRow, NodeTable};
 use yew::prelude::*;
 
 use crate::runtime::{Runtime, use_runtime};
+use crate::views::picture::RowHighlight;
 use crate::widgets::{Choice, Select, group_button};
 
 #[derive(PartialEq, Properties)]
@@ -17,14 +19,12 @@ pub(super) struct NodesProps {
     pub(super) table: Rc<NodeTable>,
     /// Whether a click on a zone offers to crash it.
     pub(super) can_crash: bool,
-    /// The names of the highlighted things.
-    #[prop_or_default]
-    pub(super) highlighted: Vec<String>,
+    pub(super) highlight: Highlight,
 }
 
 /// One row for each node. A narrow table shows only one column: the user's choice, or else that of the caption.
 #[component]
-pub(super) fn Nodes(NodesProps { table, can_crash, highlighted }: &NodesProps) -> Html {
+pub(super) fn Nodes(NodesProps { table, can_crash, highlight }: &NodesProps) -> Html {
     let runtime = use_runtime();
     let choice = use_state(|| None);
     let chosen = choice.unwrap_or(table.column);
@@ -45,10 +45,7 @@ pub(super) fn Nodes(NodesProps { table, can_crash, highlighted }: &NodesProps) -
     let has_zones = table.rows.iter().any(|row| row.zone.is_some() || row.side.is_some());
     let zone_name =
         |zone: NodeGroup| if *can_crash { group_button(zone, None) } else { zone.title().into() };
-    let names = table.rows.iter().map(|row| row.name.as_str());
-    let bright: Vec<&str> =
-        names.filter(|name| highlighted.iter().any(|other| other == name)).collect();
-    let is_dimmed = |row: &NodeRow| !bright.is_empty() && !bright.contains(&row.name.as_str());
+    let highlight = RowHighlight::new(highlight, table.rows.iter().map(|row| row.name.clone()));
     let group = |rows: &[NodeRow]| {
         let mut head = has_zones.then(|| {
             let rowspan = rows.len().to_string();
@@ -58,15 +55,13 @@ pub(super) fn Nodes(NodesProps { table, can_crash, highlighted }: &NodesProps) -
             }
             html! { <th scope="rowgroup" {rowspan}>{ rows[0].zone.map(zone_name) }{ " " }{ side }</th> }
         });
-        html! { <tbody>{ for rows.iter().map(|shown| row(&runtime, shown, head.take(), &table.columns, chosen, is_dimmed(shown))) }</tbody> }
+        html! { <tbody>{ for rows.iter().map(|shown| row(&runtime, shown, head.take(), &table.columns, chosen, &highlight)) }</tbody> }
     };
     html! {
         <div class={classes!("nodes", (table.rows.len() > 7).then_some("is-long"))} style={format!("--rows:{}", table.rows.len())}>
             <Select label={text!("Column")} {choices} value={chosen.heading()[0]} {on_choose} />
             <table aria-label={text!("Nodes")}>
-                if !bright.is_empty() {
-                    <caption class="visually-hidden">{ text!("Highlighted: {things}.", things = bright.join(", ")) }</caption>
-                }
+                { highlight.caption() }
                 <thead>
                     <tr>if has_zones { <td class="nodes-zone" /> }<td class="nodes-name" />{ for table.columns.iter().copied().map(heading) }</tr>
                 </thead>
@@ -82,9 +77,11 @@ fn row(
     zone: Option<Html>,
     columns: &[NodeColumn],
     chosen: NodeColumn,
-    is_dimmed: bool,
+    highlight: &RowHighlight,
 ) -> Html {
-    let onclick = row.node.map(|node| runtime.send_callback(SelectionMessage::InspectNode(node)));
+    let onclick = row.node.map(|node| {
+        runtime.send_callback(highlight.click(&row.name, SelectionMessage::InspectNode(node)))
+    });
     let cell = |column: NodeColumn| {
         let cell = &row.cells[column as usize];
         html! {
@@ -100,7 +97,7 @@ fn row(
         }
     };
     html! {
-        <tr class={classes!(row.is_down.then_some("is-down"), is_dimmed.then_some("is-dimmed"))}>
+        <tr class={classes!(row.is_down.then_some("is-down"), highlight.class(&row.name))}>
             { zone }
             <th scope="row" onclick={onclick.clone()}>
                 if let Some(node) = row.node {
@@ -108,7 +105,7 @@ fn row(
                 } else {
                     { &row.name }
                 }
-                { " " }<small>{ &row.status }</small>
+                { " " }<small>{ &row.status }</small>{ highlight.note(&row.name) }
             </th>
             { for columns.iter().copied().map(cell) }
         </tr>

@@ -8,7 +8,7 @@ use ringside_lab::story::Percentile;
 use ringside_language::text;
 use ringside_viewer::LayoutMessage;
 use ringside_viewer::drawing::scene::Rect;
-use ringside_viewer::drawing::scene::{Highlight, Size, TextStyle};
+use ringside_viewer::drawing::scene::{Highlight, Size, TextStyle, with_notes};
 use ringside_viewer::drawing::values::ValueMarks;
 use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::theme::Theme;
@@ -72,7 +72,7 @@ impl Room {
     }
 
     /// Lays out a chart, and returns it with the length of its unit in CSS pixels.
-    fn lay_out(self, data: &ChartData) -> (Chart, f64) {
+    fn lay_out(self, data: &ChartData, highlight: &Highlight) -> (Chart, f64) {
         let to_fit = |size: Size| (self.width / size.width).min(self.height / size.height);
         let mut unit_px = to_fit(USUAL).max(self.palette.letters_px / TextStyle::Note.size());
         if !matches!(data, ChartData::Plot { windows: None, .. }) {
@@ -80,16 +80,23 @@ impl Room {
         }
         let size =
             Size { width: (self.width / unit_px).floor(), height: (self.height / unit_px).floor() };
-        let chart = match data {
-            ChartData::Strips(strips) => Chart::of_strips(strips, size),
-            ChartData::OneWrite(write, marks) => Chart::of_one_write(write.as_deref(), marks, size),
-            ChartData::Plot { windows: Some(windows), plot, legend, description } => {
-                Chart::of_windows(windows, plot, legend, description, size)
-            }
-            ChartData::Plot { windows: None, plot, legend, description } => {
-                Chart::of_plot(plot, legend, description, size)
-            }
+        let lay_out = |size| {
+            Some(match data {
+                ChartData::Strips(strips) => Chart::of_strips(strips, size),
+                ChartData::OneWrite(write, marks) => {
+                    Chart::of_one_write(write.as_deref(), marks, size)
+                }
+                ChartData::Plot { windows: Some(windows), plot, legend, description } => {
+                    Chart::of_windows(windows, plot, legend, description, size)
+                }
+                ChartData::Plot { windows: None, plot, legend, description } => {
+                    Chart::of_plot(plot, legend, description, size)
+                }
+            })
         };
+        let chart = with_notes(size, highlight, lay_out, |chart| &mut chart.scene);
+        let mut chart = chart.expect("each kind of data has a chart");
+        chart.highlight(highlight);
         (chart, unit_px)
     }
 }
@@ -113,8 +120,7 @@ pub(crate) fn ChartPicture(props: &ChartPictureProps) -> Html {
     });
     // On a slow machine, Yew would run an effect or a child component a frame later, so the whole chart is drawn here.
     let texts = room.zip(canvas.cast()).map(|(room, canvas)| {
-        let (mut chart, unit_px) = room.lay_out(&props.data);
-        chart.highlight(&props.highlight);
+        let (chart, unit_px) = room.lay_out(&props.data, &props.highlight);
         paint(&canvas, &chart, unit_px, &room.palette);
         texts(&runtime, props, &Rc::new(chart), unit_px)
     });

@@ -70,7 +70,7 @@ pub(crate) fn live_chart(
             </figure>
         },
         ViewFrame::Nodes(table) => {
-            html! { <Nodes table={table.clone()} can_crash={is_free} highlighted={highlight.names} /> }
+            html! { <Nodes table={table.clone()} can_crash={is_free} {highlight} /> }
         }
         _ => Html::default(),
     }

@@ -15,7 +15,7 @@ pub use follower::{Follower, FollowerCue, SelectionMode};
 pub use gossip::join_news_stretch;
 pub use preview::{Highlight, Preview};
 pub use watcher::Watcher;
-pub use watcher::next_change_before_rest;
+pub use watcher::{is_between_effects, next_change_before_rest};
 
 use ringside_sim::{ClientId, Endpoint, InFlight, MessageKind};
 use ringside_sorted::sort_by;

@@ -77,6 +77,11 @@ pub fn next_change_before_rest(
     (!matches!(activity(lab, key, request), Activity::Idle)).then(|| next_event(lab))
 }
 
+/// Whether a key or a request has effects to come, but none of its messages is on its way, and no request waits for an answer.
+pub fn is_between_effects(lab: &Lab, key: &str, request: Option<RequestId>) -> bool {
+    matches!(activity(lab, key, request), Activity::Waiting)
+}
+
 /// Returns the time of the next event, but at most a second ahead.
 pub(super) fn next_event(lab: &Lab) -> Instant {
     let now = lab.now();
@@ -118,11 +123,15 @@ fn activity(lab: &Lab, key: &str, request: Option<RequestId>) -> Activity {
         && request.is_some_and(|request| {
             cluster.nodes().filter_map(|view| view.node).any(|node| node.is_working_on(request))
         });
-    // A newcomer owns its keys only when the news of its join has spread.
+    // A join or a leave ends only when its news has spread.
     let awaits_owner = cluster.nodes().any(|view| {
+        let is_owner = cluster.ring().nodes().contains(&view.id);
         view.up
-            && view.disk.status() == Status::Normal
-            && !cluster.ring().nodes().contains(&view.id)
+            && match view.disk.status() {
+                Status::Normal => !is_owner,
+                Status::Leaving => true,
+                _ => false,
+            }
     });
     if awaits_hint || awaits_owner || is_repair_expected(lab, key) || lab.is_fault_unnoticed() {
         Activity::Waiting

@@ -12,8 +12,18 @@ use super::{Paint, Rect, Scene, Shape, ShapeGroup};
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Highlight {
     pub names: Vec<String>,
+    /// The notes on them, each after its thing's name.
+    pub notes: Vec<(String, String)>,
     /// Whether the user is choosing them.
     pub is_picking: bool,
+}
+
+impl Highlight {
+    /// Returns the note on a thing, if that is highlighted and has one.
+    pub fn note_on(&self, name: &str) -> Option<&str> {
+        let (name, note) = self.notes.iter().find(|(other, _)| other == name)?;
+        Some(note.trim()).filter(|note| !note.is_empty() && self.names.contains(name))
+    }
 }
 
 /// Some shapes of a group, which belong to one thing.
@@ -125,7 +135,7 @@ impl Scene {
         is_shown
     }
 
-    fn list_picks(&self, highlighted: &[String]) -> Vec<Pick> {
+    pub(super) fn list_picks(&self, highlighted: &[String]) -> Vec<Pick> {
         let mut picks = self.labelled.clone();
         for group in self.groups.iter().filter(|group| !group.is_passing) {
             for NamedShapes { name, indices, .. } in

@@ -9,6 +9,7 @@
 
 mod highlight;
 mod moves;
+mod notes;
 mod shape;
 mod text;
 
@@ -22,6 +23,7 @@ use highlight::NamedShapes;
 pub use highlight::{Highlight, Pick};
 pub use moves::Pose;
 pub(crate) use moves::{Beat, GroupRole, Move};
+pub use notes::with_notes;
 pub use shape::{Paint, Rect, Shape};
 pub use text::{Align, Text, TextColour, TextStyle};
 

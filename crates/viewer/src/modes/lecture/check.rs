@@ -20,7 +20,10 @@ impl Checks {
     /// Takes the digests of the steps that a change has added, because those were recorded in this release.
     pub(super) fn trust_new_steps(&mut self, former: &Lecture, changed: &Lecture) {
         let known: SortedSet<&str> = former.steps().map(|step| step.digest.as_str()).collect();
-        for step in changed.steps().filter(|step| !known.contains(&step.digest.as_str())) {
+        for step in changed
+            .steps()
+            .filter(|step| !step.digest.is_empty() && !known.contains(&step.digest.as_str()))
+        {
             self.digests.insert(run_of(step), Some(step.digest.clone()));
         }
     }
@@ -28,9 +31,7 @@ impl Checks {
     /// Whether a step does not open, or has another run than was recorded. A slide shows no run.
     pub(super) fn has_changed(&self, step: &LectureStep) -> bool {
         self.digests.get(&run_of(step)).is_some_and(|digest| match digest {
-            Some(digest) => {
-                step.slide.is_none() && !step.digest.is_empty() && *digest != step.digest
-            }
+            Some(digest) => !step.is_slide() && !step.digest.is_empty() && *digest != step.digest,
             None => true,
         })
     }
@@ -40,7 +41,7 @@ impl Checks {
     }
 
     fn is_checked(&self, step: &LectureStep) -> bool {
-        self.digests.contains_key(&run_of(step))
+        step.address.is_empty() || self.digests.contains_key(&run_of(step))
     }
 
     pub(super) fn is_done(&self, lecture: &Lecture) -> bool {

@@ -5,23 +5,25 @@ use std::rc::Rc;
 
 use ringside_lab::Duration;
 use ringside_lab::format::capitalised;
-use ringside_lab::story::RingDetail;
+use ringside_lab::story::Detail;
+use ringside_lab::story::opening::is_opening_scenario;
 use ringside_language::text;
 use ringside_teaching::lecture::{Lecture, LecturePart, LectureStep};
 
 use super::draft::Draft;
-use super::open::{OpenLecture, Shown, Subject, mode_of, stop_of};
+use super::open::{OpenLecture, Screen, Shown, Subject, mode_of, stop_of};
 use super::ready::{address_of_example, checked_part_for, is_story, part_for};
-use super::step::{StepRun, change_view, record, view_at};
+use super::step::{StepRun, bare_run, change_view, record, view_at};
 use super::{stored, story};
-use crate::message::{Direction, ExampleMessage, LectureChange};
+use crate::message::{Direction, ExampleMessage, LectureChange, LectureMessage};
 use crate::runs::navigation::lectures::{open_blank_run, open_in_place};
 use crate::runs::navigation::links::Link;
 use crate::runs::navigation::restore_state;
 use crate::session::{Entry, EntryKind, Session};
-use crate::state::lecture::{LectureMode, Stop};
+use crate::state::lecture::LectureMode;
 use crate::state::notice::Notice;
 use crate::state::view_params::ViewParams;
+use crate::views::versions::spec::VersionsMessage;
 
 /// A step with traffic beyond this time is slow to open.
 const SLOW_AFTER: Duration = Duration::from_secs(300);
@@ -33,6 +35,12 @@ impl OpenLecture {
             return false;
         }
         if matches!(&change, LectureChange::SetExample { former, .. } if !self.is_example(former)) {
+            return false;
+        }
+        if matches!(change, LectureChange::AddStep) && finish_action(session) {
+            // A merge writes only once it has seen the answer to its read.
+            session.post(VersionsMessage::ContinueMerge);
+            session.post(LectureMessage::Change(change));
             return false;
         }
         let is_new =
@@ -54,20 +62,12 @@ impl OpenLecture {
             kind: EntryKind::Lecture(self.lecture.clone(), discriminant(&change)),
         };
         let has_entry = continues_typing(session, &change);
-        let opens_stop = match change {
-            LectureChange::AddReadyPart(_)
-            | LectureChange::RecordAgain
-            | LectureChange::TurnIntoSteps => true,
-            LectureChange::DeleteStep | LectureChange::DeletePart => !self.is_away(session),
-            _ => false,
-        };
-        let is_recorded = matches!(
-            change,
-            LectureChange::AddStep | LectureChange::AddSlide | LectureChange::NewPart
-        );
+        let opens_stop = self.opens_stop(session, &change);
+        let is_recorded = matches!(change, LectureChange::AddStep);
         let needs_headline =
             is_recorded || matches!(change, LectureChange::AddReadyPart(_) | LectureChange::Accept);
-        let is_added = matches!(change, LectureChange::AddStep | LectureChange::AddSlide);
+        let is_slide = matches!(change, LectureChange::AddSlide);
+        let is_added = is_recorded || is_slide || matches!(change, LectureChange::PutSideBySide);
         let mut draft = Draft { lecture: (*self.lecture).clone(), stop: stop_of(session), remark };
         let result = self.apply(session, &mut draft, change);
         if let Err(notice) =
@@ -86,6 +86,11 @@ impl OpenLecture {
             self.go_to(session, draft.stop);
         } else {
             self.select(session, draft.stop);
+            self.first_subject.take_if(|_| is_recorded);
+        }
+        if is_slide {
+            session.show_panel(None);
+            self.under_new_slide = Some(Screen::of(session));
         }
         self.is_headline_due |= needs_headline;
         self.added_count += u32::from(is_added);
@@ -94,6 +99,21 @@ impl OpenLecture {
             session.post(Notice::undoable(remark));
         }
         true
+    }
+
+    /// Whether the run on the screen gives way to that of the step which a change selects.
+    fn opens_stop(&self, session: &Session, change: &LectureChange) -> bool {
+        match change {
+            LectureChange::AddReadyPart(_)
+            | LectureChange::RecordAgain
+            | LectureChange::TurnIntoSteps => true,
+            LectureChange::AddSlide
+            | LectureChange::PutSideBySide
+            | LectureChange::MoveStep { .. }
+            | LectureChange::DeleteStep
+            | LectureChange::DeletePart => !self.is_away(session),
+            _ => false,
+        }
     }
 
     fn apply(
@@ -108,15 +128,7 @@ impl OpenLecture {
         }
         match change {
             LectureChange::AddStep => self.add_step(session, draft)?,
-            LectureChange::AddSlide => {
-                // A slide needs no run of its own, so it can also follow a ready part.
-                if matches!(self.shown, Shown::Ready(_)) && !self.is_away(session) {
-                    draft.lecture.check_room_for_part().map_err(|error| refusal(&error.reason))?;
-                    open_blank_run(session);
-                }
-                self.add_step(session, draft)?;
-                draft.apply(LectureChange::SetSlide(String::new()));
-            }
+            LectureChange::AddSlide => draft.insert_step(LectureStep::of_slide(String::new())),
             LectureChange::NewPart => {
                 let key =
                     matches!(self.shown, Shown::Step(_)).then(|| session.selection.key.clone());
@@ -126,7 +138,7 @@ impl OpenLecture {
                     text!("The new part begins with a fresh cluster and its first settings.")
                         .to_owned(),
                 );
-                draft.begin_part(record_now(session)?);
+                draft.begin_part(record_now(session)?.address, None);
             }
             LectureChange::AddReadyPart(link) => add_ready_part(session, draft, link.trim())?,
             LectureChange::SetExample { text, .. } => set_example(draft, &text),
@@ -156,7 +168,9 @@ impl OpenLecture {
             }
             LectureChange::SetWords(_)
             | LectureChange::ShowDetail(..)
-            | LectureChange::ToggleHighlight(_) => {
+            | LectureChange::ToggleHighlight(_)
+                if draft.step().is_some_and(|step| !step.is_slide()) =>
+            {
                 // These belong to the picture that the user sees.
                 let shown = Subject::of(&session.view_params());
                 if matches!(&self.shown, Shown::Step(run) if Subject::of(&run.view) != shown) {
@@ -177,8 +191,12 @@ impl OpenLecture {
 
     /// Gives the selected step the open view and the selection.
     fn use_view(&mut self, session: &Session, draft: &mut Draft) {
-        let (Shown::Step(run), Some(step)) = (&self.shown, draft.step()) else { return };
-        change_view(step, |view| *view = view_at(session, run.position));
+        let (Shown::Step(run), Some(step)) =
+            (&self.shown, draft.step().filter(|step| !step.is_slide()))
+        else {
+            return;
+        };
+        change_view(&mut step.address, |view| *view = view_at(session, run.position));
         draft.remark = Some(text!("The step now has this view.").to_owned());
         self.is_headline_due = true;
     }
@@ -213,15 +231,12 @@ impl OpenLecture {
                 text!("a step needs a run on the screen. Use “Add a ready part” for this one")
             }));
         }
-        session.complete_replay();
-        if session.is_playing() && !session.lab().workload().on && session.guide.example().is_none()
-        {
-            session.skip_ahead();
-        }
         let mut step = record_now(session)?;
         let run = StepRun::read(&step.address).map_err(|error| refusal(&error.to_string()))?;
-        let later = Stop { step: draft.stop.step + 1, ..draft.stop };
-        let later = self.step_at(later).and_then(|step| StepRun::read(&step.address).ok());
+        let later_steps =
+            self.lecture.parts.get(draft.stop.part).into_iter().flat_map(|part| &part.steps);
+        let later = later_steps.skip(draft.stop.step + 1).find(|step| !step.address.is_empty());
+        let later = later.and_then(|step| StepRun::read(&step.address).ok());
         match &self.shown {
             Shown::Step(selected)
                 if run.commands().len() > selected.commands().len()
@@ -229,19 +244,27 @@ impl OpenLecture {
                         later.continues(selected) && !later.continues(&run)
                     }) =>
             {
-                draft.begin_part(step);
+                let start =
+                    self.lecture.run_at(draft.stop.part, draft.stop.step).map_or_default(bare_run);
+                draft.begin_part(start, Some(step));
                 draft.remark = Some(text!("You have acted from an earlier step, so this one begins a new part. The later steps are unchanged.").to_owned());
             }
             Shown::Step(selected) => {
                 if session.guide.place().is_none() {
-                    change_view(&mut step, |view| {
+                    change_view(&mut step.address, |view| {
                         view.emphasis = selected.view.emphasis.without_highlight();
                     });
                 }
-                draft.stop.step += 1;
-                draft.lecture.parts[draft.stop.part].steps.insert(draft.stop.step, step);
+                draft.insert_step(step);
             }
-            _ => draft.begin_part(step),
+            // The user has acted in the cluster of a first visit.
+            Shown::Nothing => {
+                draft.insert_step(step);
+                if is_opening_scenario(&session.run.scenario) {
+                    draft.lecture.parts[draft.stop.part].start = run.address_before_commands();
+                }
+            }
+            Shown::Ready(_) | Shown::Broken(_) => draft.begin_part(String::new(), Some(step)),
         }
         if session.lab().workload().on && run.position.at.as_us() > SLOW_AFTER.as_us() {
             draft.remark = Some(
@@ -258,9 +281,9 @@ impl OpenLecture {
     pub(super) fn store_headline(&mut self, session: &mut Session) {
         let mut draft =
             Draft { lecture: (*self.lecture).clone(), stop: stop_of(session), remark: None };
-        if let Some(step) =
-            draft.step().filter(|_| !self.is_away(session) && !self.keeping(session).is_outdated())
-        {
+        if let Some(step) = draft.step().filter(|step| {
+            !step.is_slide() && !self.is_away(session) && !self.keeping(session).is_outdated()
+        }) {
             step.headline.clone_from(&self.headline);
             self.store(session, Rc::new(draft.lecture));
         }
@@ -309,13 +332,20 @@ impl OpenLecture {
 
 /// Whether a change goes on typing in the field of the last entry for Undo.
 fn continues_typing(session: &Session, change: &LectureChange) -> bool {
-    use LectureChange::{SetExample, SetPartTitle, SetSlide, SetTitle, SetWords};
+    use LectureChange::{SetExample, SetNote, SetPartTitle, SetSlide, SetTitle, SetWords};
     let is_of_field = |last: &Entry| {
         matches!(last.kind, EntryKind::Lecture(_, kind) if kind == discriminant(change))
             && last.state.view.lecture == session.lecture
     };
-    matches!(change, SetTitle(_) | SetPartTitle(_) | SetWords(_) | SetSlide(_) | SetExample { .. })
-        && session.next_entry(Direction::Undo).is_some_and(is_of_field)
+    matches!(
+        change,
+        SetTitle(_)
+            | SetPartTitle(_)
+            | SetWords(_)
+            | SetSlide(_)
+            | SetNote { .. }
+            | SetExample { .. }
+    ) && session.next_entry(Direction::Undo).is_some_and(is_of_field)
         && session.next_entry(Direction::Redo).is_none()
 }
 
@@ -325,14 +355,24 @@ fn edited_text(session: &Session) -> Option<&str> {
     Some(&session.run.scenario.example.as_ref()?.text)
 }
 
+/// Skips to the end of the user's last action, unless time is paused or traffic runs. Returns whether a merge may go on from there.
+fn finish_action(session: &mut Session) -> bool {
+    session.complete_replay();
+    let before = session.lab().now();
+    if session.is_playing() && !session.lab().workload().on && session.guide.example().is_none() {
+        session.skip_ahead();
+    }
+    session.selection.merge.is_some() && session.lab().now() > before
+}
+
 /// Stops time, and records the present moment.
 fn record_now(session: &mut Session) -> Result<LectureStep, Notice> {
     session.pause_for_user();
     let mut step = record(session).map_err(|error| refusal(&error.to_string()))?;
     // The dots of the other keys distract a class. A later step takes over what the user has ticked.
-    change_view(&mut step, |view| {
-        if !view.emphasis.hidden.contains(&RingDetail::OtherKeys) {
-            view.emphasis.hidden.push(RingDetail::OtherKeys);
+    change_view(&mut step.address, |view| {
+        if !view.emphasis.hidden.contains(&Detail::OtherKeys) {
+            view.emphasis.hidden.push(Detail::OtherKeys);
         }
     });
     Ok(step)
@@ -343,7 +383,7 @@ fn add_ready_part(session: &mut Session, draft: &mut Draft, link: &str) -> Resul
         draft.insert_part(part);
     } else if let Ok(link) = Link::read(link) {
         open_in_place(session, link);
-        draft.begin_part(record_now(session)?);
+        draft.begin_part(String::new(), Some(record_now(session)?));
     }
     Ok(())
 }

@@ -6,13 +6,12 @@ use ringside_lab::views::ring::Caption;
 use ringside_teaching::lecture::{Lecture, LecturePart, LectureStep};
 
 use super::check::Checks;
-use super::open::{OpenLecture, Shown};
+use super::open::{OpenLecture, Screen, Shown};
 use crate::model::Snapshot;
 use crate::session::Session;
 use crate::state::lecture::{LectureMode, LecturePlace, Stop};
 use crate::state::offer::Offer;
 use crate::state::step_row::{NextStep, StepRow};
-use crate::state::view::ViewKind;
 
 /// The open lecture.
 #[derive(Debug, PartialEq)]
@@ -80,11 +79,13 @@ pub enum LectureDialog {
     ReadyParts(Rc<Vec<ReadyGroup>>),
     /// The advice for a link that is too long for some places, with its length. Without one, no link can hold the lecture.
     LongLink(Option<usize>),
+    /// The question for the app's public address, before the link is copied.
+    PublicAddress,
     /// What precedes the making of the handout.
     HandoutOptions {
         /// The number of steps to check, as far as that is known yet.
         changed_count: usize,
-        /// The public address that was typed last, if the app's own address works only on this computer.
+        /// The stored public address, which may be empty, if the app's own address works only on this computer.
         public_url: Option<String>,
     },
     /// The making of the handout. Once a step is ready, it waits for [`LectureMessage::HandoutPictures`](super::LectureMessage).
@@ -132,6 +133,11 @@ pub struct ReadyGroup {
 }
 
 impl LectureFrame {
+    /// Returns the Markdown that stands beside the picture, if the shown step has such a slide.
+    pub fn slide_beside(&self) -> Option<&str> {
+        self.shown_step().filter(|step| step.is_beside)?.slide.as_deref()
+    }
+
     /// Returns the recorded step that is shown, if one is.
     pub fn shown_step(&self) -> Option<&LectureStep> {
         self.lecture.parts.get(self.stop.part)?.steps.get(self.stop.step).filter(|_| !self.is_away)
@@ -147,17 +153,16 @@ pub(super) fn show(
     snapshot: &mut Snapshot,
 ) {
     let is_editing = place.mode == LectureMode::Editing;
-    let is_away = open.is_away(session);
+    let is_new_slide = is_editing
+        && open.under_new_slide.as_ref().is_some_and(|screen| *screen == Screen::of(session));
+    let is_away = open.is_away(session) && !is_new_slide;
     let step = open.step_at(place.stop).filter(|_| !is_away);
     let slide = match &open.shown {
         _ if is_away => None,
-        // Another view uncovers the picture.
-        Shown::Step(run)
-            if run.view.picture.map(ViewKind::of) == Some(session.layout.view())
-                && open.play.is_none() =>
-        {
-            step.filter(|step| step.slide.is_some()).map(|_| Slide::Own)
-        }
+        // Another picture or key uncovers the run.
+        _ if step.is_some_and(LectureStep::is_slide) => (is_new_slide
+            || (open.play.is_none() && !open.has_turned_away(session)))
+        .then_some(Slide::Own),
         Shown::Broken(reason) => Some(Slide::Broken(reason.clone())),
         Shown::Nothing if !is_editing => Some(Slide::End),
         _ => None,

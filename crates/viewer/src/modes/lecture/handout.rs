@@ -2,9 +2,10 @@
 //! where the user was.
 
 use ringside_lab::format::capitalised;
+use ringside_lab::story::Detail;
 use ringside_lab::views::ring::Caption;
 use ringside_language::{text, translated};
-use ringside_teaching::lecture::{HandoutEntry, HandoutPart, LecturePart, handout};
+use ringside_teaching::lecture::{HandoutEntry, HandoutPart, LecturePart, LectureStep, handout};
 use ringside_teaching::lesson::built_in;
 
 use super::frame::LectureDialog;
@@ -46,7 +47,7 @@ impl Handout {
         let mut handout = Self {
             app_url,
             parts: Vec::new(),
-            stop: Stop::default(),
+            stop: open.first_stop_from(0),
             turn: 0,
             entry: None,
             left,
@@ -64,8 +65,7 @@ impl Handout {
 
     /// Shows the next stop, if it has a picture.
     fn show_stop(&mut self, session: &mut Session, open: &mut OpenLecture) {
-        if let Some(part) = open.lecture.parts.get(self.parts.len()).filter(|_| self.stop.step == 0)
-        {
+        if let Some(part) = open.lecture.parts.get(self.stop.part).filter(|_| self.stop.step == 0) {
             let url = self.link_to(&part.address).filter(|_| part.is_ready());
             self.parts.push(HandoutPart { title: part.title.clone(), url, entries: Vec::new() });
         }
@@ -77,7 +77,7 @@ impl Handout {
 
     fn has_pictures(&self, open: &OpenLecture) -> bool {
         match &open.shown {
-            Shown::Step(_) => open.step_at(self.stop).is_some_and(|step| step.slide.is_none()),
+            Shown::Step(_) => open.step_at(self.stop).is_some_and(|step| !step.is_slide()),
             Shown::Ready(ready) => !matches!(ready.first_step(), None | Some(Step::Lesson(_))),
             Shown::Nothing | Shown::Broken(_) => false,
         }
@@ -108,7 +108,9 @@ impl Handout {
             part_count: open.lecture.parts.len(),
             turn: self.turn,
             has_picture: has_pictures
-                && self.entry.as_ref().is_some_and(|entry| entry.slide.is_none()),
+                && self.entry.as_ref().is_some_and(|entry| {
+                    entry.slide.is_none() || open.step_at(self.stop).is_some()
+                }),
             is_ready: !has_pictures
                 || (session.playback.is_paused() && !is_measuring && !is_loading),
         }
@@ -128,6 +130,7 @@ impl Handout {
             ..HandoutEntry::default()
         };
         match &open.shown {
+            _ if step.is_some_and(LectureStep::is_slide) => {}
             Shown::Broken(reason) => {
                 words.unwrap_or_default().clone_into(&mut entry.headline);
                 entry.detail.clone_from(reason);
@@ -139,9 +142,11 @@ impl Handout {
             _ if snapshot.example.as_ref().is_some_and(|example| example.is_answer_hidden) => {
                 return None;
             }
-            _ if entry.slide.is_some() => {}
             _ => {
-                entry.settings = snapshot.describe_quorum();
+                if !session.guide.shows_figure() && !session.selection.hides(Detail::StateLine) {
+                    entry.settings =
+                        [snapshot.quorum_sizes(), snapshot.changed_settings()].concat();
+                }
                 entry.url = step.and_then(|step| self.link_to(&step.address));
                 match snapshot.caption_under(session, words, &part.title).0 {
                     ShownCaption::Picture(Caption { headline, detail }) => {
@@ -160,12 +165,8 @@ impl Handout {
 
     /// Plays a step of the tour to its end at once.
     pub(super) fn work(session: &mut Session) {
-        if session.is_playing()
-            && matches!(
-                session.guide.place().map(|place| place.step),
-                Some(Step::Tour(_) | Step::Opening(_))
-            )
-        {
+        let step = session.guide.place().map(|place| place.step);
+        if session.is_playing() && matches!(step, Some(Step::Tour(_) | Step::Opening(_))) {
             session.skip_ahead();
             session.set_playing(false);
         }
@@ -180,7 +181,9 @@ impl Handout {
     ) -> Option<String> {
         self.turn += 1;
         let entry = self.entry.take().map(|entry| HandoutEntry { pictures, ..entry });
-        self.parts.last_mut()?.entries.extend(entry);
+        if let Some(part) = self.parts.last_mut() {
+            part.entries.extend(entry);
+        }
         if let Shown::Ready(ready) = &open.shown
             && self.has_pictures(open)
             && session.step_action(true).is_within()
@@ -189,7 +192,7 @@ impl Handout {
             ready.press_remote_key(session, true);
             return None;
         }
-        self.stop = open.neighbour(self.stop, true)?;
+        self.stop = open.neighbour(self.stop, true).unwrap_or(self.stop);
         if self.stop.part < open.lecture.parts.len() {
             self.show_stop(session, open);
             return None;

@@ -36,6 +36,7 @@ use crate::effect::Effect;
 use crate::environment::Deadline;
 use crate::model::{Feature, Snapshot};
 use crate::runs::navigation::lectures::{leave_lecture, open_blank_run};
+use crate::runs::public_address;
 use crate::runs::share::is_local;
 use crate::session::Session;
 use crate::state::lecture::{LectureMode, LecturePlace};
@@ -57,8 +58,6 @@ pub struct Lectures {
     handout: Option<Handout>,
     dialog: Option<LectureDialog>,
     checks: Checks,
-    /// The public address that the user has typed for the last handout.
-    public_url: String,
 }
 
 impl Lectures {
@@ -140,7 +139,8 @@ impl Lectures {
                 self.dialog = Some(LectureDialog::SaveFile);
             }
             LectureMessage::Pick(is_on) => session.selection.is_picking = is_on,
-            LectureMessage::BeginHandout(typed_url) => self.begin_handout(session, typed_url),
+            LectureMessage::BeginHandout(typed_url) => self.begin_handout(session, &typed_url),
+            LectureMessage::CopyLink(typed_url) => self.copy_link(session, typed_url.as_deref()),
             LectureMessage::ComeBack => open.come_back(session),
             LectureMessage::Next => open.step(session, true),
             LectureMessage::Previous => open.step(session, false),
@@ -157,6 +157,7 @@ impl Lectures {
         match *message {
             LectureMessage::GoTo(stop) => open.go_to(session, stop),
             LectureMessage::Present(stop) => open.present(session, stop),
+            LectureMessage::Resume => open.resume(session),
             LectureMessage::Edit => open.edit(session),
             LectureMessage::Close => leave_lecture(session),
             LectureMessage::KeepCopy => {
@@ -165,45 +166,49 @@ impl Lectures {
                 session.notify(Notice::info(text!("A copy is now under Teach, in “My lectures”.")));
             }
             LectureMessage::TypeExample => open.type_example(session),
-            LectureMessage::CopyLink => {
-                let url = url_of(&session.environment.app_url, open);
-                let length = url.as_ref().map(String::len);
-                if length.is_none_or(|length| length > MAX_FIELD_LENGTH) {
-                    self.dialog = Some(LectureDialog::LongLink(length));
-                }
-                if let Some(url) = url {
-                    session.emit(copy_link(url));
-                }
-            }
             LectureMessage::ShowHandout => {
-                let public_url =
-                    is_local(&session.environment.app_url).then(|| self.public_url.clone());
+                open.adopt_stored(session);
+                let public_url = is_local(&session.environment.app_url)
+                    .then(|| public_address::known(&session.environment).unwrap_or_default());
                 self.dialog = Some(LectureDialog::HandoutOptions { changed_count: 0, public_url });
             }
             _ => {}
         }
     }
 
-    /// Begins the handout. Its links lead to the app's own address, unless that works only on this computer.
-    fn begin_handout(&mut self, session: &mut Session, typed_url: String) {
+    /// Copies the link, or first asks for the app's public address.
+    fn copy_link(&mut self, session: &mut Session, typed_url: Option<&str>) {
+        let Some(open) = &mut self.open else { return };
+        let Some(app_url) = public_address::resolve(session, typed_url) else {
+            self.dialog = Some(LectureDialog::PublicAddress);
+            return;
+        };
+        open.adopt_stored(session);
+        let url = url_of(&app_url, open);
+        let length = url.as_ref().map(String::len);
+        self.dialog = length
+            .is_none_or(|length| length > MAX_FIELD_LENGTH)
+            .then_some(LectureDialog::LongLink(length));
+        let done = if is_local(&app_url) {
+            text!("Link copied, with the lecture as it is now. It works only on this computer.")
+        } else {
+            text!("Link copied. It has the lecture as it is now, without later changes.")
+        };
+        session.effects.extend(url.map(|url| Effect::copy(url, done)));
+    }
+
+    /// Begins the handout. If the app is local and the user has typed no address, it has no links.
+    fn begin_handout(&mut self, session: &mut Session, typed_url: &str) {
         let Some(open) = self.open.as_mut().filter(|open| !open.lecture.parts.is_empty()) else {
             return;
         };
-        let own_url = &session.environment.app_url;
-        let typed = typed_url.trim().split('#').next().unwrap_or_default();
-        let app_url = match typed {
-            _ if !is_local(own_url) => Some(own_url.clone()),
-            "" => None,
-            _ if is_local(typed) || typed.contains(char::is_whitespace) => {
-                return session.refuse(text!(
-                    "Type an address that begins with https:// and that your students can open, or leave the field empty."
-                ));
-            }
-            _ => Some(typed.to_owned()),
-        };
-        self.public_url = typed_url;
-        self.dialog = None;
-        self.handout = Some(Handout::begin(session, open, app_url));
+        let has_links = !typed_url.trim().is_empty() || !is_local(&session.environment.app_url);
+        let app_url = has_links.then(|| public_address::resolve(session, Some(typed_url)));
+        if app_url != Some(None) {
+            open.adopt_stored(session);
+            self.dialog = None;
+            self.handout = Some(Handout::begin(session, open, app_url.flatten()));
+        }
     }
 
     /// Returns the first lecture that has unchecked steps, and whose marks the screen would show.
@@ -249,15 +254,6 @@ fn url_of(app_url: &str, open: &OpenLecture) -> Option<String> {
     let source = if open.is_own() { open.lecture.pack()? } else { open.source.clone() };
     let view = ViewParams { lecture: Some(LecturePlace::new(source)), ..ViewParams::default() };
     Some(format!("{app_url}#{}", view.append_to("")))
-}
-
-fn copy_link(url: String) -> Effect {
-    let done = if is_local(&url) {
-        text!("Link copied, with the lecture as it is now. It works only on this computer.")
-    } else {
-        text!("Link copied. It has the lecture as it is now, without later changes.")
-    };
-    Effect::copy(url, done)
 }
 
 impl Feature for Lectures {

@@ -10,7 +10,7 @@ use ringside_teaching::lecture::{Lecture, LectureStep};
 use super::frame::Keeping;
 use super::playing::Play;
 use super::ready::ReadyRun;
-use super::step::{StepRun, forget_choices};
+use super::step::{StepRun, bare_run, forget_choices};
 use super::stored;
 use crate::effect::Effect;
 use crate::environment::Deadline;
@@ -38,6 +38,8 @@ pub(super) struct OpenLecture {
     longest_run: Option<Timeline>,
     /// What the present step was about when it was first shown.
     pub(super) first_subject: Option<Subject>,
+    /// The screen that a slide covers which has just been added. Its run may have actions that no step has yet.
+    pub(super) under_new_slide: Option<Screen>,
     /// The number of steps that were added. Each takes the cursor to its words.
     pub(super) added_count: u32,
     /// Whether the editor has a new example, even if its text is still that of the selected part.
@@ -63,9 +65,29 @@ impl Subject {
     }
 }
 
+/// What tells that the user has neither acted nor looked at anything else.
+#[derive(PartialEq, Eq)]
+pub(super) struct Screen {
+    stop: Stop,
+    run_id: u64,
+    command_count: usize,
+    subject: Subject,
+}
+
+impl Screen {
+    pub(super) fn of(session: &Session) -> Self {
+        Self {
+            stop: stop_of(session),
+            run_id: session.run.id,
+            command_count: session.run.timeline.commands().len(),
+            subject: Subject::of(&session.view_params()),
+        }
+    }
+}
+
 /// What the address of a step opens.
 pub(super) enum Shown {
-    /// The lecture is empty, or has ended.
+    /// The lecture is empty or has ended, or no run comes before a slide.
     Nothing,
     Step(Box<StepRun>),
     Ready(Box<ReadyRun>),
@@ -75,15 +97,24 @@ pub(super) enum Shown {
 
 impl Shown {
     pub(super) fn read(lecture: &Lecture, stop: Stop) -> Self {
-        let Some(part) = lecture.parts.get(stop.part) else { return Self::Nothing };
-        let address = part.address_at(stop.step);
-        let shown = if part.is_ready() {
-            ReadyRun::read(address).map(|ready| Self::Ready(Box::new(ready)))
+        let Some(address) = address_at(lecture, stop) else { return Self::Nothing };
+        let shown = if lecture.parts[stop.part].is_ready() {
+            ReadyRun::read(&address).map(|ready| Self::Ready(Box::new(ready)))
         } else {
-            StepRun::read(address).map(|step| Self::Step(Box::new(step))).map_err(Into::into)
+            StepRun::read(&address).map(|step| Self::Step(Box::new(step))).map_err(Into::into)
         };
         shown.unwrap_or_else(|error| Self::Broken(text!("This step can’t be opened: {error}.")))
     }
+}
+
+/// Returns the address of what a stop shows. Behind a slide and in an empty part, that is only a run.
+fn address_at(lecture: &Lecture, stop: Stop) -> Option<String> {
+    let part = lecture.parts.get(stop.part)?;
+    Some(match part.steps.get(stop.step) {
+        _ if part.is_ready() => part.address.clone(),
+        Some(recorded) if !recorded.is_slide() => recorded.address.clone(),
+        _ => bare_run(lecture.run_at(stop.part, stop.step)?),
+    })
 }
 
 pub(super) fn stop_of(session: &Session) -> Stop {
@@ -117,6 +148,7 @@ impl OpenLecture {
             play: None,
             longest_run: None,
             first_subject: None,
+            under_new_slide: None,
             added_count: 0,
             is_typing_new_example: false,
             headline: String::new(),
@@ -147,6 +179,13 @@ impl OpenLecture {
         self.go_to(session, stop_of(session));
     }
 
+    /// Takes on the lecture as another tab has changed it, so that nothing outdated is presented or handed out.
+    pub(super) fn adopt_stored(&mut self, session: &mut Session) {
+        if self.keeping(session) == Keeping::Changed {
+            self.continue_here(session);
+        }
+    }
+
     /// Whether the outline has changes that no file has, and that the browser may lose.
     pub(super) fn needs_file(&self, session: &Session) -> bool {
         let environment = &session.environment;
@@ -166,13 +205,13 @@ impl OpenLecture {
         self.lecture.parts.get(stop.part)?.steps.get(stop.step)
     }
 
-    /// Returns the stop after or before another. The end comes after the last step.
+    /// Returns the stop after or before another, past any empty part. The end comes after the last step.
     pub(super) fn neighbour(&self, stop: Stop, forward: bool) -> Option<Stop> {
         let parts = &self.lecture.parts;
         if forward {
             let is_last = stop.step + 1 >= parts.get(stop.part)?.step_count();
             return Some(if is_last {
-                Stop::start_of(stop.part + 1)
+                self.first_stop_from(stop.part + 1)
             } else {
                 Stop { step: stop.step + 1, ..stop }
             });
@@ -180,8 +219,23 @@ impl OpenLecture {
         if let Some(step) = stop.step.checked_sub(1) {
             return Some(Stop { step, ..stop });
         }
-        let part = stop.part.checked_sub(1)?;
-        Some(Stop { part, step: parts.get(part)?.step_count() - 1 })
+        let part = parts.get(..stop.part)?.iter().rposition(|part| !part.is_empty())?;
+        Some(Stop { part, step: parts[part].step_count() - 1 })
+    }
+
+    /// Returns the first step of a part, or of the next part that has one, or else the lecture's end.
+    pub(super) fn first_stop_from(&self, part: usize) -> Stop {
+        let empty_parts = self.lecture.parts.iter().skip(part).take_while(|part| part.is_empty());
+        Stop::start_of(part + empty_parts.count())
+    }
+
+    /// Whether the user has chosen another picture or key than the present step has.
+    pub(super) fn has_turned_away(&self, session: &Session) -> bool {
+        let (Shown::Step(step), Some(first)) = (&self.shown, &self.first_subject) else {
+            return false;
+        };
+        let shown = Subject::of(&session.view_params());
+        shown != *first && shown != Subject::of(&step.view)
     }
 
     /// Whether the run is not that of the present step. While the user presents, another picture or key is a detour too.
@@ -192,12 +246,8 @@ impl OpenLecture {
             }
             Shown::Step(_) if self.play.is_some() => false,
             Shown::Step(step) => {
-                let has_turned_away = mode_of(session) == LectureMode::Presenting
-                    && self.first_subject.as_ref().is_some_and(|first| {
-                        let shown = Subject::of(&session.view_params());
-                        shown != *first && shown != Subject::of(&step.view)
-                    });
-                has_turned_away || !step.is_shown(session)
+                (mode_of(session) == LectureMode::Presenting && self.has_turned_away(session))
+                    || !step.is_shown(session)
             }
             Shown::Ready(ready) => ready.is_left(session),
         }
@@ -207,20 +257,23 @@ impl OpenLecture {
     pub(super) fn select(&mut self, session: &mut Session, stop: Stop) {
         let parts = &self.lecture.parts;
         let stop = match parts.get(stop.part) {
+            Some(part) if part.is_empty() && mode_of(session) != LectureMode::Editing => {
+                self.first_stop_from(stop.part)
+            }
             Some(part) => Stop { step: stop.step.min(part.step_count() - 1), ..stop },
             // The outline has no end to select.
-            None if mode_of(session) == LectureMode::Editing => {
-                self.neighbour(Stop::start_of(parts.len()), false).unwrap_or_default()
-            }
+            None if mode_of(session) == LectureMode::Editing => parts
+                .last()
+                .map_or_default(|last| Stop { part: parts.len() - 1, step: last.step_count() - 1 }),
             None => Stop::start_of(parts.len()),
         };
         if let Some(place) = session.lecture.as_mut().filter(|place| place.stop != stop) {
             place.stop = stop;
             session.url_state.mark_outdated();
         }
-        let address = parts.get(stop.part).map_or("", |part| part.address_at(stop.step));
+        let address = address_at(&self.lecture, stop).unwrap_or_default();
         if address != self.address {
-            address.clone_into(&mut self.address);
+            self.address = address;
             self.shown = Shown::read(&self.lecture, stop);
         }
     }
@@ -277,10 +330,13 @@ impl OpenLecture {
                     session,
                     if self.is_own() { LectureMode::Editing } else { LectureMode::Presenting },
                 );
-                self.go_to(session, stop_of(session));
+                self.begin_at(session, stop_of(session));
             }
-            // A reload has come between two steps.
-            LectureMode::Playing if self.play.is_none() => self.go_to(session, stop_of(session)),
+            // The lecture is presented from "My lectures", or a reload has come between two steps.
+            LectureMode::Playing if self.play.is_none() => {
+                self.adopt_stored(session);
+                self.begin_at(session, stop_of(session));
+            }
             _ => self.select(session, stop_of(session)),
         }
         if let Shown::Ready(ready) = &mut self.shown {

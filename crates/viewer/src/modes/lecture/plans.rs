@@ -5,6 +5,7 @@ use ringside_teaching::lecture::Lecture;
 
 use super::ready::part_for;
 use crate::guide::tour_titles;
+use crate::state::lecture::PLAN_PREFIX;
 
 /// The lengths of the plans, in minutes.
 pub const PLAN_MINUTES: [u16; 2] = [45, 90];
@@ -31,15 +32,13 @@ const PARTS: [(&str, u16); 18] = [
     ("?lesson=merkle", 90),
 ];
 
-const SOURCE_PREFIX: &str = "plan.";
-
 pub(super) fn source(minutes: u16) -> String {
-    format!("{SOURCE_PREFIX}{minutes}")
+    format!("{PLAN_PREFIX}{minutes}")
 }
 
 /// Returns the plan that a source names, if it names one.
 pub(super) fn find(source: &str) -> Option<Lecture> {
-    plan(source.strip_prefix(SOURCE_PREFIX)?.parse().ok()?)
+    plan(source.strip_prefix(PLAN_PREFIX)?.parse().ok()?)
 }
 
 pub(super) fn title(minutes: u16) -> String {

@@ -2,8 +2,9 @@
 
 use super::open::{OpenLecture, Shown, mode_of, set_mode, stop_of};
 use super::playing::Play;
+use super::step::StepRun;
 use crate::environment::Deadline;
-use crate::message::{LectureMessage, StepAction, Steps};
+use crate::message::{LectureMessage, Message, StepAction, Steps};
 use crate::session::Session;
 use crate::state::lecture::{LectureMode, Stop};
 
@@ -45,10 +46,67 @@ impl OpenLecture {
     pub(super) fn present(&mut self, session: &mut Session, stop: Stop) {
         if !self.lecture.parts.is_empty() {
             self.leave_run(session);
+            self.adopt_stored(session);
             set_mode(session, LectureMode::Presenting);
             session.set_stage(true);
-            self.go_to(session, stop);
+            self.begin_at(session, stop);
         }
+    }
+
+    /// Presents the lecture from its present step. A step that is shown already stays as it is.
+    pub(super) fn resume(&mut self, session: &mut Session) {
+        if self.lecture.parts.is_empty() {
+            return;
+        }
+        let is_away = self.is_away(session) || self.has_turned_away(session);
+        if mode_of(session) == LectureMode::Editing {
+            set_mode(session, LectureMode::Presenting);
+        }
+        session.set_stage(true);
+        self.adopt_stored(session);
+        if is_away
+            || self.step_at(stop_of(session)).is_none() && !matches!(self.shown, Shown::Ready(_))
+        {
+            self.come_back(session);
+        }
+        session.post(Message::DismissNotice);
+    }
+
+    /// Shows a stop. The first step of a presented part plays from the part's start, if that has one.
+    pub(super) fn begin_at(&mut self, session: &mut Session, stop: Stop) {
+        self.go_to(session, stop);
+        if mode_of(session) != LectureMode::Editing {
+            self.play_from_start(session, stop_of(session));
+        }
+    }
+
+    /// Returns whether the stop is a part's first step, and has begun to play from the part's start.
+    fn play_from_start(&mut self, session: &mut Session, stop: Stop) -> bool {
+        let part = self
+            .lecture
+            .parts
+            .get(stop.part)
+            .filter(|part| stop.step == 0 && !part.start.is_empty());
+        let start = part.and_then(|part| StepRun::read(&part.start).ok());
+        start.is_some_and(|start| self.play_between(session, &start, stop))
+    }
+
+    /// Returns whether the run of the stop `next` continues another, and has begun to play from there.
+    fn play_between(&mut self, session: &mut Session, from: &StepRun, next: Stop) -> bool {
+        let Shown::Step(to) = Shown::read(&self.lecture, next) else { return false };
+        if !to.continues(from) || session.has_reduced_motion() || session.is_replaying() {
+            return false;
+        }
+        if !from.is_reached(session) || !from.is_shown(session) {
+            from.open(session);
+            session.complete_replay();
+        }
+        self.select(session, next);
+        set_mode(session, LectureMode::Playing);
+        self.first_subject = None;
+        self.play = Some(Play::begin(session, &to));
+        self.continue_play(session, &session.deadline(0.0));
+        true
     }
 
     /// Returns to the outline. A question's run stays, so that the user can add it as a step.
@@ -87,21 +145,10 @@ impl OpenLecture {
 
     /// Plays to the next stop if its run continues the shown one, and otherwise shows it at once.
     fn play_to(&mut self, session: &mut Session, next: Stop) {
-        match (&self.shown, Shown::read(&self.lecture, next)) {
-            (Shown::Step(from), Shown::Step(to))
-                if to.continues(from)
-                    && !session.has_reduced_motion()
-                    && !session.is_replaying() =>
-            {
-                if !from.is_reached(session) {
-                    from.open(session);
-                }
-                self.select(session, next);
-                set_mode(session, LectureMode::Playing);
-                self.play = Some(Play::begin(session, &to));
-                self.continue_play(session, &session.deadline(0.0));
-            }
-            _ => self.go_to(session, next),
+        let is_playing = self.play_from_start(session, next)
+            || matches!(Shown::read(&self.lecture, stop_of(session)), Shown::Step(from) if self.play_between(session, &from, next));
+        if !is_playing {
+            self.go_to(session, next);
         }
     }
 

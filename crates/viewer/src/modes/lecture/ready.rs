@@ -121,7 +121,7 @@ pub(super) fn part_for(link: &str) -> Result<Option<LecturePart>, PartError> {
         (None, None) => return Ok(None),
     };
     let title = shortened(&title, MAX_TITLE - 1);
-    Ok(Some(LecturePart { title, address: beginning.append_to(&run), steps: Vec::new() }))
+    Ok(Some(LecturePart { title, address: beginning.append_to(&run), ..LecturePart::default() }))
 }
 
 /// Like [`part_for`], for a link that the user has given. An example must be free of mistakes.
@@ -258,6 +258,7 @@ impl ReadyRun {
     }
 
     pub(super) fn work(&mut self, session: &mut Session) {
+        stop_at_end_of_tour_step(session);
         if self.is_going_to_end && !self.is_awaited {
             self.is_going_to_end = !self.is_left(session) && !session.approach_step(usize::MAX);
         }
@@ -283,5 +284,16 @@ impl ReadyRun {
             .find(|state| self.is_guide_of(&state.view, &state.scenario))
             .cloned();
         last_step.inspect(|state| restore_state(session, state)).is_some()
+    }
+}
+
+/// Stops the traffic's time at the end of a step of the tour, so that the class and the handout get the same figures.
+fn stop_at_end_of_tour_step(session: &mut Session) {
+    let began = session.guide.step_began(&session.run.timeline);
+    let has_traffic = session.guide.tour_part().is_some() && session.lab().workload().on;
+    let end = began.filter(|_| has_traffic).and_then(|began| session.next_effect(began));
+    let former_end = std::mem::replace(&mut session.stop_at, end);
+    if has_traffic && began.is_some() && end.is_none() && former_end.is_some() {
+        session.set_playing(false);
     }
 }

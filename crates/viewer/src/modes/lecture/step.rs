@@ -1,8 +1,7 @@
 //! The run of a recorded step: writing its address, reading it, and showing it.
 
-use ringside_lab::story::RingDetail;
 use ringside_lab::timeline::Timeline;
-use ringside_lab::{Command, Instant, LinkError, Person, Scenario};
+use ringside_lab::{Command, Instant, Lab, LinkError, Person, Scenario};
 use ringside_teaching::lecture::LectureStep;
 
 use crate::runs::navigation::links::{FragmentError, Link};
@@ -29,16 +28,26 @@ pub(super) fn record(session: &Session) -> Result<LectureStep, LinkError> {
 pub(super) fn view_at(session: &Session, position: Position) -> ViewParams {
     let mut view = only_view(session.view_params());
     // A step has no story that would hide these.
-    let details = RingDetail::ALL.into_iter();
-    view.emphasis.hidden = details.filter(|detail| session.selection.hides(*detail)).collect();
-    ViewParams { position: Some(position), panel: session.shown_panel(), ..view }
+    view.emphasis.hidden = session.selection.hidden_details();
+    let panel = session.shown_panel().filter(|panel| !panel.is_form());
+    ViewParams { position: Some(position), panel, ..view }
 }
 
-/// Changes the view in a step's address.
-pub(super) fn change_view(step: &mut LectureStep, change: impl FnOnce(&mut ViewParams)) {
-    let mut view = ViewParams::parse(&step.address);
+/// Changes the view in an address.
+pub(super) fn change_view(address: &mut String, change: impl FnOnce(&mut ViewParams)) {
+    let mut view = ViewParams::parse(address);
     change(&mut view);
-    step.address = view.append_to(step.address.split('?').next().unwrap_or_default());
+    *address = view.append_to(address.split('?').next().unwrap_or_default());
+}
+
+/// Returns an address without what only its own step shows: its panel, its highlight and its notes.
+pub(super) fn bare_run(address: &str) -> String {
+    let mut address = address.to_owned();
+    change_view(&mut address, |view| {
+        view.panel = None;
+        view.emphasis = view.emphasis.without_highlight();
+    });
+    address
 }
 
 /// Forgets the choices that an address leaves as they are, so that those of a detour reach no later step.
@@ -86,6 +95,15 @@ impl StepRun {
             position: view.position.unwrap_or(end),
             view: only_view(view),
         })
+    }
+
+    /// Returns the address of this run just before its first command, or an empty text if it has none.
+    pub(super) fn address_before_commands(&self) -> String {
+        let Some((at, _)) = self.commands().first() else { return String::new() };
+        let mut lab = Lab::open_valid(self.start.lab().scenario().clone())
+            .expect("the scenario has been opened before");
+        lab.advance_to(*at);
+        lab.link_to_now().unwrap_or_default()
     }
 
     pub(super) fn commands(&self) -> &[(Instant, Command)] {

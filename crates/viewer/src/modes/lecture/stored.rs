@@ -11,11 +11,10 @@ use ringside_teaching::lecture::Lecture;
 use super::plans;
 use crate::effect::Effect;
 use crate::session::{Cause, Session};
-use crate::state::lecture::UnstoredLecture;
+use crate::state::lecture::{OWN_PREFIX, UnstoredLecture};
 use crate::state::notice::{Notice, NoticeAction};
 use crate::state::storage::{Storage, StorageKey, line_of};
 
-const OWN_PREFIX: &str = "my.";
 pub(super) const DELETED: &str = "deleted ";
 
 pub(super) fn is_own(source: &str) -> bool {

@@ -24,10 +24,9 @@ pub(super) fn record_steps(session: &mut Session) -> Result<Vec<LectureStep>, Li
             steps.push(step);
         }
     }
-    let mut summary = record(session)?;
-    let rules = prepared.story.rules.iter().map(|rule| ["\n- ", translated(rule)].concat());
-    summary.slide = Some(format!("# {}{}", text!("To remember"), rules.collect::<String>()));
-    steps.push(summary);
+    let rules: String =
+        prepared.story.rules.iter().map(|rule| ["\n- ", translated(rule)].concat()).collect();
+    steps.push(LectureStep::of_slide(format!("# {}{rules}", text!("To remember"))));
     Ok(steps)
 }
 

@@ -28,10 +28,7 @@ pub struct TeachFrame {
 #[derive(Debug)]
 pub enum TeachPage {
     /// The ways to teach, and a row for each lesson.
-    Overview {
-        /// The name and the text of the assignment that was copied last.
-        copied: Option<(String, String)>,
-    },
+    Overview { copying: Option<Copying> },
     /// The worksheet of a lesson.
     Worksheet {
         /// Its HTML, in which every text is escaped.
@@ -227,4 +224,18 @@ pub(super) fn describe_layout(layout: Layout, students: usize) -> String {
         Layout::Row => text!("a row of a list"),
     };
     format!("{name} ({})", count!(students as u64, "# student", "# students"))
+}
+
+/// The assignment that the teacher has asked for last, by its name.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Copying {
+    /// The app asks for its public address, and proposes the stored one.
+    AwaitsAddress {
+        name: String,
+        stored: String,
+    },
+    Done {
+        name: String,
+        text: String,
+    },
 }

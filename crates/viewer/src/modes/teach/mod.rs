@@ -5,7 +5,7 @@ mod frame;
 mod intake;
 
 pub use crate::message::{ChosenFile, TeachMessage};
-pub use frame::{ClassFrame, GradeRow, Question, TeachFrame, TeachPage};
+pub use frame::{ClassFrame, Copying, GradeRow, Question, TeachFrame, TeachPage};
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -21,6 +21,7 @@ use crate::effect::Effect;
 use crate::environment::Deadline;
 use crate::message::RunMessage;
 use crate::model::{Feature, Snapshot};
+use crate::runs::public_address;
 use crate::runs::share::is_local;
 use crate::session::Session;
 use crate::state::puzzle_address;
@@ -33,8 +34,7 @@ pub struct Teach {
     class: ClassGrading,
     /// Whether a file has the grades as they are now.
     is_class_saved: bool,
-    /// The name and the text of the assignment that was copied last.
-    copied: Option<(String, String)>,
+    copying: Option<Copying>,
     shows_key: bool,
     /// The name of the lesson whose worksheet was made last, with its HTML.
     worksheet: Option<(String, Rc<str>)>,
@@ -95,13 +95,29 @@ impl Catalogue {
     }
 }
 
-fn copy_effect(text: String, app_url: &str) -> Effect {
-    let done = if is_local(app_url) {
-        text!("The assignment is copied, but its address works only on this computer.")
-    } else {
-        text!("The assignment is copied. Paste it into your course site or an email.")
-    };
-    Effect::copy(text, done)
+impl Teach {
+    /// Copies an assignment, or first asks for the app's public address.
+    fn copy_assignment(&mut self, session: &mut Session, name: String, typed_url: Option<&str>) {
+        let assignment = match self.catalogue.assignment(&name) {
+            Ok(assignment) => assignment,
+            Err(error) => return session.refuse(sentence(&error.to_string())),
+        };
+        let Some(app_url) = public_address::resolve(session, typed_url) else {
+            self.copying = Some(Copying::AwaitsAddress {
+                name,
+                stored: typed_url.unwrap_or_default().to_owned(),
+            });
+            return;
+        };
+        let text = assignment.instructions(&app_url);
+        let done = if is_local(&app_url) {
+            text!("The assignment is copied, but its address works only on this computer.")
+        } else {
+            text!("The assignment is copied. Paste it into your course site or an email.")
+        };
+        session.emit(Effect::copy(text.clone(), done));
+        self.copying = Some(Copying::Done { name, text });
+    }
 }
 
 /// Turns a clause into a sentence.
@@ -113,18 +129,21 @@ impl Feature for Teach {
     type Message = TeachMessage;
 
     fn handle(&mut self, session: &mut Session, message: TeachMessage) {
-        self.is_class_saved &=
-            matches!(message, TeachMessage::CopyAssignment(_) | TeachMessage::ShowKey(_));
+        self.is_class_saved &= matches!(
+            message,
+            TeachMessage::CopyAssignment { .. }
+                | TeachMessage::ChangeAddress(_)
+                | TeachMessage::ShowKey(_)
+        );
         match message {
             TeachMessage::Saved => self.is_class_saved = true,
-            TeachMessage::CopyAssignment(name) => match self.catalogue.assignment(&name) {
-                Ok(assignment) => {
-                    let text = assignment.instructions(&session.environment.app_url);
-                    session.emit(copy_effect(text.clone(), &session.environment.app_url));
-                    self.copied = Some((name, text));
-                }
-                Err(error) => session.refuse(sentence(&error.to_string())),
-            },
+            TeachMessage::CopyAssignment { name, typed_url } => {
+                self.copy_assignment(session, name, typed_url.as_deref());
+            }
+            TeachMessage::ChangeAddress(name) => {
+                let stored = public_address::known(&session.environment).unwrap_or_default();
+                self.copying = Some(Copying::AwaitsAddress { name, stored });
+            }
             TeachMessage::SetLevels(levels) => {
                 self.catalogue.levels = levels;
                 self.class.forget_results();
@@ -194,7 +213,7 @@ impl Feature for Teach {
                 });
                 TeachPage::Worksheet { html: html.clone(), has_key: self.shows_key }
             }
-            None => TeachPage::Overview { copied: self.copied.clone() },
+            None => TeachPage::Overview { copying: self.copying.clone() },
         };
         snapshot.teach = Some(Rc::new(TeachFrame { catalogue: self.catalogue.clone(), page }));
     }

@@ -34,7 +34,7 @@ use ringside_lab::guarantees::{ReadGuarantee, Strength, guarantee_under};
 use ringside_lab::pbs::Coordinator;
 use ringside_lab::present::coordinators_under_traffic;
 use ringside_lab::slo::Timescale;
-use ringside_lab::story::{Percentile, Picture};
+use ringside_lab::story::{Detail, Percentile, Picture};
 use ringside_lab::timeline::CaseKind;
 use ringside_lab::views::ring::Caption;
 use ringside_lab::views::staleness::runbook::Runbook;
@@ -243,6 +243,7 @@ impl Staleness {
                 || live_chart.is_paused != is_paused
                 || (live_chart.position != position && is_due)
         });
+        self.trends.forget_at_step(session);
         self.live_chart.get_or_insert_with(|| {
             let (view_frame, finding) = build_chart(session, frame, chart_choice, &mut self.trends);
             LiveChart {
@@ -254,6 +255,18 @@ impl Staleness {
                 built_at_ms: now_ms,
             }
         })
+    }
+}
+
+/// Leaves out the plots that a step hides, unless it hides them all. The others then have the room, and none of them folds.
+fn hide_strips(chart: &mut Rc<strips::Strips>, hidden: &[Detail]) {
+    let is_shown = |strip: &strips::Strip| hidden.iter().all(|detail| detail.name() != strip.name);
+    if chart.strips.iter().any(is_shown) && !chart.strips.iter().all(is_shown) {
+        let strips = &mut Rc::make_mut(chart).strips;
+        strips.retain(is_shown);
+        for strip in strips {
+            strip.is_subject = true;
+        }
     }
 }
 
@@ -373,6 +386,11 @@ impl Feature for Staleness {
             Picture::OverTime | Picture::Slos | Picture::Nodes => {
                 let live_chart = self.live_chart(session, &snapshot.frame);
                 snapshot.view_frame = live_chart.view_frame.clone();
+                if session.layout.picture() == Picture::OverTime
+                    && let ViewFrame::Strips(chart) = &mut snapshot.view_frame
+                {
+                    hide_strips(chart, &session.selection.hidden_details());
+                }
                 snapshot.caption = live_chart.finding.caption.clone();
                 snapshot.compare_with_former_run(session);
                 if let ViewFrame::Strips(strips) = &live_chart.view_frame {

@@ -17,6 +17,7 @@ use super::Finding;
 use super::experiment::{Claim, Experiment};
 use super::quantity::Quantity;
 use super::setting_claims::describe_refused_hints;
+use crate::session::Session;
 use crate::state::offer::Offer;
 use crate::views::cases::conflicts::blame_failed_writes;
 use crate::views::staleness::strips::{NamedPhase, Strips};
@@ -48,6 +49,15 @@ pub(crate) struct Trends {
     phase_from: Instant,
     said: Vec<(Quantity, Trend)>,
     lead: Option<Quantity>,
+}
+
+impl Trends {
+    /// Forgets what was said once a lecture stands at a step, so that its caption is the same on every way there.
+    pub(crate) fn forget_at_step(&mut self, session: &Session) {
+        if session.lecture.is_some() && session.playback.is_paused() {
+            *self = Self::default();
+        }
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]

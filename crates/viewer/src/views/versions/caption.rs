@@ -186,9 +186,9 @@ fn blame_clock(lineage: &Lineage, pair: [usize; 2], time_of_day: Duration) -> Op
     })
 }
 
-pub(super) fn of_merge(stage: &MergeStage, lineage: &Lineage) -> Caption {
+pub(super) fn of_merge(stage: &MergeStage, person: Person, lineage: &Lineage) -> Caption {
     let rule = text!("A write replaces only the versions that its writer has seen.");
-    let who = Person::FIRST.name();
+    let who = person.name();
     match stage {
         MergeStage::Reading(_) => {
             Caption::new(text!("To merge the siblings, {who} first reads them."), rule)

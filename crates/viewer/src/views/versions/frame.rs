@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use ringside_lab::story::Detail;
 use ringside_lab::views::versions::{Lineage, WriteOutcome};
 use ringside_lab::{ClientId, Dot, NodeId, Person};
 use ringside_language::text;
@@ -35,6 +36,8 @@ pub struct VersionsFrame {
     pub can_merge: bool,
     /// Whether the picture says how siblings are related. It does not while a lesson asks a question.
     pub compares_clocks: bool,
+    /// The details that a step leaves out.
+    pub(super) hidden: Vec<Detail>,
     /// The nodes on each side of a partition.
     pub(super) sides: Vec<Vec<NodeId>>,
     /// The frame from which the cards move, while a version is born.
@@ -44,6 +47,10 @@ pub struct VersionsFrame {
 }
 
 impl VersionsFrame {
+    pub(super) fn shows(&self, detail: Detail) -> bool {
+        !self.hidden.contains(&detail)
+    }
+
     pub(super) fn new(lineage: Lineage) -> Self {
         let all = || 0..lineage.versions.len();
         let is_current = |index: &usize| lineage.current.contains(index);
@@ -85,6 +92,7 @@ impl VersionsFrame {
             losers,
             can_merge: false,
             compares_clocks: true,
+            hidden: Vec::new(),
             sides: Vec::new(),
             earlier: None,
             last_read: None,

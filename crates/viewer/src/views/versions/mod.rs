@@ -1,8 +1,8 @@
 //! The Versions view: the versions of the selected key, and the merge of siblings.
 //!
-//! The user acts as one of two people: Ann (`Person::FIRST`, `ClientId::USER`) and Ben (`Person::SECOND`). A merge
-//! consists of an ordinary read and an ordinary write by Ann. A write replaces exactly the versions that its writer has
-//! seen, so Ann writes only once she has seen every sibling.
+//! The user acts as one of two people: Ann and Ben. A merge
+//! consists of an ordinary read and an ordinary write by the chosen person. A write replaces exactly the versions that its writer has
+//! seen, so the merge writes only once that person has seen every sibling.
 //!
 //! A `Lineage` holds all known versions of a key, and says which version replaces which.
 
@@ -17,7 +17,7 @@ pub use spec::VersionsMessage;
 
 use ringside_lab::frame::last_user_request;
 use ringside_lab::settings::Order;
-use ringside_lab::story::RingDetail;
+use ringside_lab::story::Detail;
 use ringside_lab::timeline::{CaseKind, Timeline};
 use ringside_lab::views::ring::Caption;
 use ringside_lab::views::ring::all_keys::is_key_of_traffic;
@@ -43,6 +43,7 @@ use crate::views::cases::conflicts::blame_failed_writes;
 /// A merge that is in progress, or that has stopped before it succeeded.
 #[derive(Clone, Debug)]
 struct Merge {
+    person: Person,
     key: String,
     /// The value to write, or `None` for a delete.
     value: Option<String>,
@@ -69,8 +70,9 @@ enum MergeStage {
 
 impl Merge {
     /// Returns the merge of the selected key's siblings, before its first request.
-    fn new(lineage: Lineage, value: Option<String>) -> Self {
+    fn new(lineage: Lineage, value: Option<String>, person: Person) -> Self {
         Self {
+            person,
             siblings: lineage.current.iter().map(|index| lineage.versions[*index].dot).collect(),
             value,
             key: lineage.key,
@@ -92,16 +94,16 @@ impl Merge {
         (lineage.key == last.key).then(|| Self {
             stage,
             command_count,
-            ..Self::new(lineage, value)
+            ..Self::new(lineage, value, Person::of(last.client).unwrap_or(Person::FIRST))
         })
     }
 
-    /// Lists the siblings that Ann has not seen, and that her write would therefore not replace.
+    /// Lists the siblings that the person has not seen, and that their write would therefore not replace.
     fn unseen_siblings(&self, session: &Session) -> Vec<Dot> {
-        unseen(session.lab(), &self.key, ClientId::USER, &self.siblings)
+        unseen(session.lab(), &self.key, self.person.client(), &self.siblings)
     }
 
-    /// Sends the write if Ann has seen all siblings, and otherwise sends a read. Returns `None` if the request is
+    /// Sends the write if the person has seen all siblings, and otherwise sends a read. Returns `None` if the request is
     /// refused.
     fn send_request(mut self, session: &mut Session) -> Option<Self> {
         let needs_read = !self.unseen_siblings(session).is_empty();
@@ -110,15 +112,14 @@ impl Merge {
             Some(_) => Operation::Put,
             None => Operation::Delete,
         };
-        // Ann must make the request. So ignore the coordinator that the request form names if that node is on Ben's
-        // side of a partition.
+        // A chosen coordinator on the other side of a partition would make it the other person's request.
         let chosen_coordinator = session.request_form().chosen_coordinator;
         let coordinator = chosen_coordinator.filter(|_| {
-            session.person_and_coordinator(&self.key, Person::FIRST, chosen_coordinator).0
-                == Person::FIRST
+            session.person_and_coordinator(&self.key, self.person, chosen_coordinator).0
+                == self.person
         });
         let value = self.value.clone().filter(|_| !needs_read);
-        let command = request_command(Person::FIRST, operation, &self.key, value, coordinator);
+        let command = request_command(self.person, operation, &self.key, value, coordinator);
         // The first `?` is for a refused command, and the second for a command that made no request.
         let request = session.execute_for_offer(Offer::Merge, command).ok()??;
         self.stage =
@@ -171,7 +172,7 @@ impl Versions {
     ) {
         let lineage = selected_lineage(session);
         let value = choose_value(&lineage);
-        let merge = Merge::new(lineage, value);
+        let merge = Merge::new(lineage, value, session.form.person);
         self.merge = if merge.siblings.is_empty() { None } else { merge.send_request(session) };
     }
 
@@ -197,7 +198,7 @@ impl Versions {
                 matches!(merge.stage, MergeStage::Unseen(_)) && quorum.r() < quorum.n();
             can_raise_r.then_some(Offer::ChangeR(quorum.r(), quorum.n()))
         };
-        Some((caption::of_merge(&merge.stage, lineage), Vec::from_iter(remedy)))
+        Some((caption::of_merge(&merge.stage, merge.person, lineage), Vec::from_iter(remedy)))
     }
 }
 
@@ -221,6 +222,7 @@ impl Feature for Versions {
             VersionsMessage::ResumeMerge(value) => {
                 self.merge = Merge::of_last_request(session, value);
             }
+            VersionsMessage::ContinueMerge => self.update(session),
             VersionsMessage::MakeConflict => make_conflict(session),
         }
     }
@@ -259,7 +261,8 @@ impl Feature for Versions {
         frame.can_merge = frame.lineage.current.len() > 1 && can_user_act && !is_merging;
         // Comparing the clocks could give away the answer to a question.
         frame.compares_clocks =
-            !session.guide.hides_answers() && !session.selection.hides(RingDetail::Flags);
+            !session.guide.hides_answers() && !session.selection.hides(Detail::Flags);
+        frame.hidden = session.selection.hidden_details();
         frame.sides.clone_from(&snapshot.sides);
         let shown = snapshot.ring.answer.as_ref().map(|answer| answer.request);
         frame.last_read = versions::last_read(session.lab(), &frame.lineage.key, shown);

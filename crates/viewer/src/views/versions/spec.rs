@@ -25,6 +25,8 @@ pub enum VersionsMessage {
     Merge,
     /// Goes on with a merge of this value, whose read or write was the last request of a run that has been opened.
     ResumeMerge(Option<String>),
+    /// Lets a merge go on at once if its request has ended.
+    ContinueMerge,
     /// Replaces the siblings with this value, or with a delete for `None`.
     Replace(Option<String>),
     /// Lets Ann and Ben write the selected key at the same moment.

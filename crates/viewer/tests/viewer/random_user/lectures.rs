@@ -7,14 +7,13 @@ use ringside_test_size::large_size;
 use ringside_viewer::modes::lecture::{LectureChange, LectureMessage};
 use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::layout::{ChartSpan, SidePanel};
-use ringside_viewer::state::lecture::Stop;
 use ringside_viewer::state::mechanism::Mechanism;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::views::merkle::MerkleMessage;
 use ringside_viewer::views::versions::VersionsMessage;
-use ringside_viewer::{FormMessage, LayoutMessage, Message, Shortcut};
+use ringside_viewer::{FormMessage, LayoutMessage, Message};
 
 use super::actions::{Action, recorded_action};
 use crate::harness::Tab;
@@ -31,7 +30,6 @@ fn final_picture(tab: &mut Tab) -> Picture {
     let panel = match layout.panel {
         Some(SidePanel::Node) => format!("{:?}", model.selection.inspected),
         Some(SidePanel::Log) => format!("{:?}", model.selection.log_filter),
-        Some(SidePanel::Settings) => format!("{:?}", layout.settings_group),
         other => format!("{other:?}"),
     };
     let choices = (layout.view() == ViewKind::Staleness).then_some((
@@ -61,6 +59,10 @@ fn record(takes: &[Vec<Action>]) -> (Tab, Vec<Picture>) {
         tab.send(FormMessage::SetPerson(Person::FIRST));
         tab.send(FormMessage::SetCoordinator(None));
         tab.change(LectureChange::AddStep);
+        if matches!(tab.model().layout.panel, Some(SidePanel::Settings | SidePanel::Request)) {
+            // Neither is an open form.
+            tab.send(LayoutMessage::ShowPanel(None));
+        }
         assert_eq!(
             tab.lecture().lecture.step_count(),
             pictures.len() + 1,
@@ -78,8 +80,7 @@ fn assert_steps_show_what_was_recorded(takes: &[Vec<Action>]) {
         assert!(!tab.lecture().is_away, "step {index} {way}");
         assert_equal(&pictures[index], &final_picture(tab), &format!("at step {index} {way}"));
     };
-    tab.send(LectureMessage::Present(Stop::default()));
-    tab.send(Shortcut::ToggleStage);
+    tab.present();
     expect(&mut tab, 0, "at first");
     for index in 1..pictures.len() {
         tab.press(NEXT);

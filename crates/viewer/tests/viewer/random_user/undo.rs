@@ -98,17 +98,27 @@ fn moves() -> impl Strategy<Value = Vec<Move>> {
 /// Makes the moves, and lists the states to which Undo must lead, oldest first.
 fn perform(tab: &mut Tab, moves: &[Move]) -> Vec<Made> {
     let mut earlier: Vec<Made> = Vec::new();
-    // For each of those states, whether only the lecture has changed since.
+    // For each of those states, whether a reload drops it, because only the lecture has changed since.
     let mut are_edits = Vec::new();
     for one_move in moves {
         let before = made(tab);
         let frame = tab.model().snapshot.lecture.clone();
+        let mut is_deletion = false;
         match one_move {
             Move::Act(action) => {
                 if !matches!(action, Action::Send(_) | Action::Scrub(_)) {
                     tab.play();
                 }
                 action.perform(tab);
+                let deletes = |change: &LectureChange| {
+                    matches!(change, LectureChange::DeleteStep | LectureChange::DeletePart)
+                };
+                if matches!(action, Action::Send(Message::Lecture(LectureMessage::Change(change))) if deletes(change))
+                {
+                    // After a reload, Undo ends at a deletion.
+                    are_edits.fill(true);
+                    is_deletion = true;
+                }
             }
             Move::Select(index) => {
                 let Some(frame) = frame.filter(|frame| !frame.is_away) else { continue };
@@ -127,7 +137,7 @@ fn perform(tab: &mut Tab, moves: &[Move]) -> Vec<Made> {
         }
         let after = made(tab);
         if after != before {
-            are_edits.push(after.run == before.run);
+            are_edits.push(is_deletion || after.run == before.run);
             earlier.push(before);
         }
     }

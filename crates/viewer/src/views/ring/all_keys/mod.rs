@@ -186,6 +186,7 @@ impl Feature for AllKeys {
                 .filter(|phase| phase.failed + phase.stale > 0)
                 .map(|_| recent_seconds_of_outcomes(lab)),
         };
+        self.trends.forget_at_step(session);
         let (caption, offers) = caption::finding(
             &session.run.timeline,
             snapshot,

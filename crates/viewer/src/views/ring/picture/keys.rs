@@ -1,5 +1,6 @@
 //! The selected key with its label, and the dots of other keys.
 
+use ringside_lab::story::Detail;
 use ringside_lab::views::ring::ranges::KeyPoint;
 use ringside_language::text;
 
@@ -9,6 +10,7 @@ use super::track::WALK_OFFSET;
 use super::{Circle, RingLayout, RingPicture};
 use crate::drawing::scene::{GroupRole, Paint, Rect, Text, TextStyle};
 use crate::drawing::{Point, svg_point};
+use crate::state::selection::Selection;
 
 const DOT_RADIUS: f64 = 4.0;
 /// With more dots than this, none has its name beside it.
@@ -34,7 +36,13 @@ impl RingLayout {
 
 impl RingPicture<'_> {
     /// Draws the keys. A dot is filled and red if the key's replicas disagree.
-    pub(super) fn draw_keys(&mut self, sample: &[KeyPoint], key_number: Option<i64>) {
+    pub(super) fn draw_keys(
+        &mut self,
+        selection: &Selection,
+        sample: &[KeyPoint],
+        key_number: Option<i64>,
+    ) {
+        let sample = if selection.hides(Detail::OtherKeys) { &[] } else { sample };
         let circle = self.layout.key_circle();
         let selected = self.frame.key.as_ref();
         self.begin_layer("other keys");
@@ -51,7 +59,7 @@ impl RingPicture<'_> {
         self.scene.path(Paint::Plain, agreeing);
         self.scene.path(Paint::BadInk, disagreeing);
         self.begin_role("key", GroupRole::Key);
-        if let Some(key) = selected {
+        if let Some(key) = selected.filter(|_| !selection.hides(Detail::Key)) {
             self.draw_selected_key(&key.key, key.position, key_number);
         }
     }

@@ -1,7 +1,7 @@
 //! What the label of a holder says: its values with their clocks, and its state.
 
 use ringside_lab::format::list;
-use ringside_lab::story::RingDetail;
+use ringside_lab::story::Detail;
 use ringside_lab::views::ring::{Divergence, HeldVersion, HolderFrame, Role};
 use ringside_lab::{Endpoint, MessageKind, NodeId, Status};
 use ringside_language::text;
@@ -149,7 +149,7 @@ fn version_lines(version: &HeldVersion, style: LabelStyle, has_mark: bool) -> Ve
 
 impl<'view> RingPicture<'view> {
     /// Returns a label for each holder in the order of the preference list, without its remarks.
-    fn bare_labels(&self, hidden: &[RingDetail]) -> Vec<Label<'view>> {
+    fn bare_labels(&self, hidden: &[Detail]) -> Vec<Label<'view>> {
         let label = |holder: &'view HolderFrame| Label {
             nodes: vec![holder.node],
             side: self.ring.topology.side_of(holder.node),
@@ -243,10 +243,10 @@ impl<'view> RingPicture<'view> {
         }
     }
 
-    fn flag(&self, holder: &HolderFrame, hidden: &[RingDetail]) -> Option<Flag> {
+    fn flag(&self, holder: &HolderFrame, hidden: &[Detail]) -> Option<Flag> {
         let state = &self.frame.nodes[holder.node.index()];
         let is_empty = state.key_count + state.tombstone_key_count == 0;
-        let words = match holder.divergence.filter(|_| !hidden.contains(&RingDetail::Flags)) {
+        let words = match holder.divergence.filter(|_| !hidden.contains(&Detail::Flags)) {
             _ if !state.up || state.paused => format::node_state(state)?,
             _ if state.wipe_count > 0 && is_empty => text!("wiped"),
             None => state.is_slow().then_some(text!("slow"))?,
@@ -262,8 +262,8 @@ impl<'view> RingPicture<'view> {
     }
 
     /// Tells a screen reader what the labels say, including those that do not fit.
-    pub(super) fn describe_holders(&mut self, hidden: &[RingDetail]) {
-        let shows_stamps = !hidden.contains(&RingDetail::Clocks);
+    pub(super) fn describe_holders(&mut self, hidden: &[Detail]) {
+        let shows_stamps = !hidden.contains(&Detail::Clocks);
         let mut labels = self.bare_labels(hidden);
         for label in &mut labels {
             let duty = self.duty(label.holder, &label.role).filter(|duty| *duty != label.role);

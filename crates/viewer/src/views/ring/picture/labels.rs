@@ -3,7 +3,7 @@
 //! If the labels do not fit or have too many words, long values are cut first. Then equal holders share a label, siblings share a line, and at
 //! last a count stands for the rest.
 
-use ringside_lab::story::RingDetail;
+use ringside_lab::story::Detail;
 use ringside_language::text;
 
 use super::geometry::{Span, spread};
@@ -178,7 +178,7 @@ impl RingPicture<'_> {
 
     /// Draws the labels of the holders beside the ring, or else in `rows`.
     pub(super) fn draw_labels(&mut self, rooms: &Rooms, rows: Option<Rect>, model: &ViewModel) {
-        let shows_stamps = !model.selection.hides(RingDetail::Clocks);
+        let shows_stamps = !model.selection.hides(Detail::Clocks);
         let mut style =
             LabelStyle { width: rooms.label_width(), wraps: true, max_versions: 3, shows_stamps };
         let mut labels = self.labels(model, style.width);

@@ -37,9 +37,8 @@ mod walk;
 use std::rc::Rc;
 
 use ringside_lab::frame::Frame;
-use ringside_lab::story::RingDetail;
+use ringside_lab::story::Detail;
 use ringside_lab::story::opening::OpeningStage;
-use ringside_lab::views::ring::ranges::KeyPoint;
 use ringside_lab::views::ring::{HolderFrame, RingFrame};
 use ringside_lab::{NodeId, Person};
 use ringside_language::text;
@@ -94,7 +93,8 @@ pub(crate) fn draw(model: &ViewModel, size: Size) -> Scene {
     if has_people {
         picture.draw_people();
     }
-    let arrows = if has_labels { picture.draw_arrows(&ring.trail) } else { Vec::new() };
+    let has_arrows = has_labels && !selection.hides(Detail::Arrows);
+    let arrows = if has_arrows { picture.draw_arrows(&ring.trail) } else { Vec::new() };
     picture.draw_nodes(
         &[&selection.nodes[..], &selection.outlined[..], selection.inspected.as_slice()].concat(),
     );
@@ -103,7 +103,7 @@ pub(crate) fn draw(model: &ViewModel, size: Size) -> Scene {
     picture.take_outlines(&quorums);
     picture.take_arrows(&arrows);
     if *introduced != Some(OpeningStage::Introduction) {
-        picture.draw_keys(other_keys(model), None);
+        picture.draw_keys(&model.selection, &model.snapshot.key_sample, None);
     }
     if has_labels {
         picture.draw_labels_and_votes(&rooms, model, has_quorums);
@@ -146,7 +146,7 @@ pub(crate) fn with_motion(mut scene: Scene, model: &ViewModel) -> Scene {
 
 /// Returns the holders of the key, unless a step hides them.
 fn shown_holders(model: &ViewModel) -> &[HolderFrame] {
-    if model.selection.hides(RingDetail::Walk) { &[] } else { &model.snapshot.ring.holders }
+    if model.selection.hides(Detail::Walk) { &[] } else { &model.snapshot.ring.holders }
 }
 
 /// Lists the nodes of some holders, the voters first. On a crowded ring, the last ones become ticks.
@@ -160,11 +160,6 @@ fn by_importance(holders: &[HolderFrame], ring: &RingFrame) -> Vec<NodeId> {
     [voted, others].concat()
 }
 
-/// Returns the keys that have a dot, unless a step hides them.
-fn other_keys(model: &ViewModel) -> &[KeyPoint] {
-    if model.selection.hides(RingDetail::OtherKeys) { &[] } else { &model.snapshot.key_sample }
-}
-
 impl<'view> RingPicture<'view> {
     /// Lays out the ring of "One key" in its room.
     fn of_model(scene: &'view mut Scene, model: &'view ViewModel, rooms: &Rooms) -> Self {
@@ -172,7 +167,7 @@ impl<'view> RingPicture<'view> {
         let large_nodes = by_importance(holders, &model.snapshot.ring);
         let input = LayoutInput {
             key_turn: model.snapshot.frame.key.as_ref().map(|key| key.position),
-            person: (!model.selection.hides(RingDetail::People)).then_some(model.form.person),
+            person: (!model.selection.hides(Detail::People)).then_some(model.form.person),
             around: rooms.around,
             ..LayoutInput::new(&model.scenario, &model.snapshot.ring, rooms.ring, &large_nodes)
         };
@@ -203,7 +198,7 @@ impl<'view> RingPicture<'view> {
         let layout = RingLayout::new(&LayoutInput {
             named_nodes: &named_nodes,
             shows_tokens: true,
-            has_large_names: model.stage.is_projected,
+            has_large_names: model.stage.has_large_names(),
             dragged_line: snapshot.dragged_partition_line,
             caption: Some(&model.caption),
             ..*input
@@ -238,7 +233,7 @@ impl<'view> RingPicture<'view> {
         picture.take_outlines(&quorums);
         picture.take_arrows(&arrows);
         picture.name_quorums(&quorums);
-        picture.describe_holders(&[RingDetail::Clocks]);
+        picture.describe_holders(&[Detail::Clocks]);
         if has_quorums {
             picture.describe_quorums(true);
         }
@@ -247,8 +242,7 @@ impl<'view> RingPicture<'view> {
 
     /// Draws the labels of the holders, the votes and the rule: beside the ring, or in rows below it.
     fn draw_labels_and_votes(&mut self, rooms: &Rooms, model: &ViewModel, has_quorums: bool) {
-        let answer =
-            self.ring.answer.as_ref().filter(|_| !model.selection.hides(RingDetail::Votes));
+        let answer = self.ring.answer.as_ref().filter(|_| !model.selection.hides(Detail::Votes));
         let ballot = Ballot::of(answer, &model.snapshot.motions);
         let rule = model.overlap_rule().filter(|_| !model.stage.has_quorum_panel);
         let mut rows = rooms.rows;
@@ -278,7 +272,9 @@ impl<'view> RingPicture<'view> {
         if let Some(ballot) = &ballot {
             self.describe_votes(ballot);
             // A vote passes over the labels on its way.
-            place.into_iter().for_each(|place| self.draw_votes(ballot, place));
+            place.into_iter().for_each(|place| {
+                self.draw_votes(ballot, place, !model.selection.hides(Detail::VoteTimes));
+            });
         }
         self.describe_trail();
         if has_quorums {

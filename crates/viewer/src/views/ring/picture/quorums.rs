@@ -1,7 +1,7 @@
 //! The quorums on the ring: a tinted area for the write, a dashed outline for the read, and the rule R + W > N.
 
 use ringside_lab::NodeId;
-use ringside_lab::story::RingDetail;
+use ringside_lab::story::Detail;
 use ringside_lab::views::ring::{OverlapRule, Voters};
 use ringside_language::{count, text};
 
@@ -37,9 +37,7 @@ pub(super) struct DrawnQuorum {
 impl RingPicture<'_> {
     /// Whether the picture says which nodes are in both quorums.
     pub(super) fn shows_overlap(&self, model: &ViewModel) -> bool {
-        self.ring.shows_quorums
-            && !model.hides_answers()
-            && !model.selection.hides(RingDetail::Flags)
+        self.ring.shows_quorums && !model.hides_answers() && !model.selection.hides(Detail::Flags)
     }
 
     fn area_around(&self, members: &[NodeId], paint: Paint) -> Area {

@@ -1,7 +1,7 @@
 //! The picture "Ranges": each range in the tint of its owner, what a join or a leave moves, and a bar for each node.
 
 use ringside_lab::scenario::Tokens;
-use ringside_lab::story::RingDetail;
+use ringside_lab::story::Detail;
 use ringside_lab::views::ring::ranges::Handover;
 use ringside_language::{count, text};
 
@@ -33,7 +33,7 @@ pub(crate) fn draw(frame: &RangesFrame, model: &ViewModel, size: Size) -> Scene 
     let mut scene = Scene::new(size);
     let selection = &model.selection;
     let snapshot = &model.snapshot;
-    let has_bars = frame.has_shares() && !selection.hides(RingDetail::Shares);
+    let has_bars = frame.has_shares() && !selection.hides(Detail::Shares);
     let (ring_room, bars_room) = rooms(size, has_bars);
     let handover = frame.handover.as_deref();
     let mut notable =
@@ -66,7 +66,7 @@ pub(crate) fn draw(frame: &RangesFrame, model: &ViewModel, size: Size) -> Scene 
     picture.draw_owners(frame, model, &tints);
     if let Some(key) = key {
         picture.number_replicas();
-        picture.draw_keys(super::other_keys(model), frame.number_at(key.position));
+        picture.draw_keys(selection, &model.snapshot.key_sample, frame.number_at(key.position));
     }
     picture.label_groups(model);
     if let BarsKind::Work { hot_key: Some(hot_key), .. } = &frame.bars.kind {

@@ -163,7 +163,12 @@ impl RingPicture<'_> {
         self.scene.name_group(ballot.coordinator.to_string());
     }
 
-    pub(super) fn draw_votes(&mut self, ballot: &Ballot<'_>, place: BallotPlace) {
+    pub(super) fn draw_votes(
+        &mut self,
+        ballot: &Ballot<'_>,
+        place: BallotPlace,
+        allows_times: bool,
+    ) {
         let Ballot { answer, votes, motions, .. } = *ballot;
         let origin = Point::default();
         let light = motions
@@ -181,8 +186,9 @@ impl RingPicture<'_> {
         if let Some(share) = timeout_share {
             self.draw_timeout_bar(place.slots, share);
         }
-        let shows_times =
-            timeout_share.is_none() && answer.wait.as_ref().is_some_and(|wait| wait.is_notable);
+        let shows_times = allows_times
+            && timeout_share.is_none()
+            && answer.wait.as_ref().is_some_and(|wait| wait.is_notable);
         let line = self.draw_slots(ballot, place.slots, shows_times);
         let Some(light) = light else { return };
         self.scene.begin_passing_group(origin, vec![(Move::Vanish, Beat::at(light.start_ms))]);

@@ -1,6 +1,7 @@
 //! Which versions fit into the picture, and where their cards stand.
 
 use ringside_lab::settings::Order;
+use ringside_lab::story::Detail;
 use ringside_lab::views::versions::ClockEntry;
 
 use crate::drawing::Point;
@@ -142,6 +143,9 @@ impl<'frame> Cards<'frame> {
         if lineage.order == Order::LastWriteWins {
             clock_width = TIMESTAMP_WIDTH;
         }
+        if !frame.shows(Detail::VersionClocks) {
+            clock_width = 0.0;
+        }
         Self {
             frame,
             generations,
@@ -162,11 +166,13 @@ impl<'frame> Cards<'frame> {
     }
 
     pub(super) fn width(&self) -> f64 {
-        self.value_width + if self.is_upright { 0.0 } else { self.clock_width + 10.0 }
+        self.value_width
+            + if self.is_upright || self.clock_width == 0.0 { 0.0 } else { self.clock_width + 10.0 }
     }
 
     pub(super) fn height(&self) -> f64 {
-        CARD_HEIGHT + if self.is_upright { CLOCK_HEIGHT + 4.0 } else { 0.0 }
+        CARD_HEIGHT
+            + if self.is_upright && self.clock_width > 0.0 { CLOCK_HEIGHT + 4.0 } else { 0.0 }
     }
 
     /// Returns the centre of a card's value, measured from the centre of the card.

@@ -17,6 +17,7 @@ mod links;
 pub(crate) mod states;
 
 use ringside_lab::settings::Order;
+use ringside_lab::story::Detail;
 use ringside_lab::views::versions::{ClockEntry, Lineage, LineageVersion};
 use ringside_lab::{NodeId, Person};
 use ringside_language::text;
@@ -66,11 +67,13 @@ pub(crate) fn draw(
     scene.begin_group("notes".to_owned(), Point::default(), false);
     cards.draw_hidden_counts(&mut scene);
     cards.draw_partitions(&mut scene);
-    // The comparison is hidden while a lesson asks a question.
-    if frame.compares_clocks {
-        cards.draw_comparisons(&mut scene, motions.start_of(&Motion::Comparison));
+    if frame.shows(Detail::VersionClocks) {
+        // The comparison is hidden while a lesson asks a question.
+        if frame.compares_clocks {
+            cards.draw_comparisons(&mut scene, motions.start_of(&Motion::Comparison));
+        }
+        cards.add_births(&mut scene, motions, marks);
     }
-    cards.add_births(&mut scene, motions, marks);
     scene
 }
 
@@ -157,7 +160,9 @@ impl Cards<'_> {
         let area = Rect::new(origin, self.width(), self.height());
         scene.label_thing(dot.clone(), format!("{name} ({dot})"), area);
         let coordinator = self.draw_value(scene, marks, version, is_newest);
-        let clock_description = self.draw_clock(scene, version_index, centre);
+        let has_clock = self.frame.shows(Detail::VersionClocks);
+        let clock_description =
+            if has_clock { self.draw_clock(scene, version_index, centre) } else { String::new() };
         // The holders stand below the card if the card is in the lower half of a wide picture, and otherwise above it.
         let holders = holders(lineage, version_index);
         let is_in_lower_half = !self.room.is_narrow() && centre.y > scene.size.height / 2.0 + 1.0;
@@ -180,7 +185,10 @@ impl Cards<'_> {
             }
         }
         self.begin_piece(scene, version_index, Piece::Holders, centre);
-        if !holders.is_empty() && !self.try_discs(scene, &holders, left) {
+        if self.frame.shows(Detail::Holders)
+            && !holders.is_empty()
+            && !self.try_discs(scene, &holders, left)
+        {
             scene.try_text(label);
         }
         let notes = self.draw_notes(scene, version_index, y);
@@ -293,13 +301,12 @@ impl Cards<'_> {
             .map(|person| format!("{} {coordinator}", person.name()))
             .filter(|label| TextStyle::Note.width(label) <= room - 26.0)
             .unwrap_or_else(|| TextStyle::Note.fit(&coordinator, room - 30.0));
-        scene.value(
-            marks,
-            value,
-            heading.moved(-TextStyle::Note.width(&label) / 2.0 - 3.0, 0.0),
-            24.0,
-        );
-        scene.text(Text::note(heading.moved(15.0, 0.0), label));
+        if self.frame.shows(Detail::Shapes) {
+            let at = heading.moved(-TextStyle::Note.width(&label) / 2.0 - 3.0, 0.0);
+            scene.value(marks, value, at, 24.0);
+            heading.x += 15.0;
+        }
+        scene.text(Text::note(heading, label));
         coordinator
     }
 

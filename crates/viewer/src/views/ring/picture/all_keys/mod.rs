@@ -15,6 +15,7 @@ mod nodes;
 
 use std::rc::Rc;
 
+use ringside_lab::story::Detail;
 use ringside_lab::views::ring::all_keys::Access;
 use ringside_language::text;
 
@@ -151,7 +152,7 @@ pub(crate) fn draw(keys: &AllKeysFrame, model: &ViewModel, size: Size) -> Scene 
     let mut scene = Scene::new(size);
     let snapshot = &model.snapshot;
     let ranges = &keys.reach.ranges;
-    let areas = Areas::new(size, model.stage.has_bar(), ranges.len());
+    let areas = Areas::new(size, model.stage.has_wide_picture(), ranges.len());
     let selection = &model.selection;
     let mut outlined = [&selection.nodes[..], &selection.outlined[..]].concat();
     outlined.extend(selection.inspected);
@@ -159,13 +160,15 @@ pub(crate) fn draw(keys: &AllKeysFrame, model: &ViewModel, size: Size) -> Scene 
     let mut stalest = nodes::stalest(keys);
     // In a partition, the band and the cards lead.
     stalest.retain(|(node, _)| {
-        snapshot.sides.is_empty() && (!has_words || !snapshot.frame.nodes[node.index()].up)
+        !selection.hides(Detail::Counts)
+            && snapshot.sides.is_empty()
+            && (!has_words || !snapshot.frame.nodes[node.index()].up)
     });
     let mut layout = RingLayout::new(&LayoutInput {
         named_nodes: &nodes::named(&snapshot.frame, &outlined, &stalest),
         shows_tokens: true,
         has_wide_band: true,
-        has_large_names: model.stage.is_projected,
+        has_large_names: model.stage.has_large_names(),
         dragged_line: snapshot.dragged_partition_line,
         ..LayoutInput::new(&model.scenario, &snapshot.ring, areas.ring, &[])
     });
@@ -190,12 +193,16 @@ pub(crate) fn draw(keys: &AllKeysFrame, model: &ViewModel, size: Size) -> Scene 
     let pointed = selection.pointed_range.and_then(|index| ranges.get(index));
     picture.draw_band(pointed);
     picture.draw_faults();
-    picture.draw_keys();
+    if !selection.hides(Detail::Ticks) {
+        picture.draw_keys();
+    }
     picture.draw_transfers();
     picture.draw_nodes(&outlined);
-    let has_replicas = picture.draw_replicas();
+    let has_replicas = !selection.hides(Detail::ReplicaCircles) && picture.draw_replicas();
     let below_cards = picture.draw_cards(areas);
-    let below_counts = picture.draw_counts(below_cards, areas.is_stacked);
+    let has_counts = !selection.hides(Detail::Counts);
+    let below_counts =
+        if has_counts { picture.draw_counts(below_cards, areas.is_stacked) } else { below_cards };
     picture.ring.label_groups(model);
     let mut entries = picture.label_band();
     picture.label_nodes(&stalest);
