@@ -54,7 +54,7 @@ test('she records a lecture, gives it with one key, takes a question, and hands 
     await page.keyboard.press('PageDown');
     await runFor(page, 100);
   }
-  await click(page, 'Copy link');
+  await click(page, 'Copy link', 'Use the local address');
   const link = await page.evaluate(() => navigator.clipboard.readText());
   let saved;
   page.once('download', (download) => (saved = download));

@@ -11,7 +11,7 @@ test('a lost write is found level by level, and the details have the key and the
   await ringside.click('Compare the trees');
   await runUntilText(ringside.sentence, 'Now both trees have the same root.', { timeout: 90_000 });
   await ringside.pause();
-  await expect(ringside.picture).toHaveAccessibleName(/Level 0: both have \w{3}.*This leaf has the key/);
+  await expect(ringside.picture).toHaveAccessibleName(/Level 0: the hashes differed, and now both are \w{3}.*This leaf has the key/);
 
   // The clock stands still, so the replay is paused at the very beginning of the exchange.
   await ringside.click('Watch again');

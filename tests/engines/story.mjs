@@ -8,7 +8,7 @@ import { expect } from '@playwright/test';
 /** The views, each with words of its picture. */
 const VIEWS = {
   Messages: /Ann reads green pear/,
-  Versions: /green pear/,
+  Versions: /green\spear/,
   'Merkle trees': /\b[\da-f]{3,4}\b/,
   Gossip: /“[A-E] is up”/,
   Twins: /reads were stale/,

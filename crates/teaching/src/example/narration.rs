@@ -160,7 +160,7 @@ mod tests {
         let reason = |text| Script::parse(text).unwrap_err().reason;
         assert!(
             reason("view Merkel")
-                .contains("Ring, One key, Ranges, Messages, Versions, Merkle trees")
+                .contains("views: One key, Ranges, Messages, Versions, Merkle trees")
         );
         assert_eq!(reason("Ann reads x\nsay # later"), "The words are missing.");
         let errors = [

@@ -43,7 +43,11 @@ impl Session {
             }
             LayoutMessage::ToggleDisclosure(disclosure) => self.toggle_disclosure(disclosure),
             LayoutMessage::SetTabs(style) => self.layout.tabs = style,
-            LayoutMessage::ToggleStage => self.set_stage(!self.stage().is_on()),
+            LayoutMessage::ToggleStage => {
+                // The class need not read what the teacher did before.
+                self.dismiss_action_notice();
+                self.set_stage(!self.stage().is_on());
+            }
             LayoutMessage::ShowAllControls(true) => self.open_all_controls(),
             LayoutMessage::ShowAllControls(false) => self.close_all_controls(),
             LayoutMessage::SetTheme(theme) => {

@@ -10,8 +10,7 @@ use crate::browser::windows::{Screen, Signal};
 
 /// What only the teacher sees: menus, dialogs, notices, a lesson's card with its notes, an example's script, and the
 /// field for their words.
-const PRIVATE: &str =
-    ".bar > :not(h1), dialog, [popover], .lesson-card, .script, #caption-choices, .words-field";
+const PRIVATE: &str = ".bar > :not(h1), dialog, [popover], .lesson-card, .script, #caption-choices, .words-field, .step-tools";
 /// What Stage at rest leaves out of the other screens.
 const CONTROLS: &str = ".side:not(.example) > :not(.side-panel), .view-bar, .line, .stage-controls";
 /// The parts of a picture that change in nearly every frame, and are then copied alone.

@@ -34,7 +34,8 @@ fn KeepAwake() -> Html {
         let lock = WakeLock::hold();
         move || drop(lock)
     });
-    Html::default()
+    // Without an element of its own, Yew would take the bar for its place, even in the update that removes the bar.
+    html! { <template /> }
 }
 
 fn bar(runtime: &Runtime, model: &ViewModel) -> Html {
