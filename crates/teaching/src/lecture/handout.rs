@@ -16,6 +16,7 @@ figure>header{flex:none;width:6.5em;color:#555;overflow-wrap:break-word;hyphens:
 img{max-width:100%;vertical-align:top}h3,h4,ul,ol{margin:.2em 0}\
 .slide :is(p,li,h3,h4,td,th){unicode-bidi:plaintext}.slide p{white-space:pre-wrap}pre{white-space:pre-wrap}\
 table{border-collapse:collapse}td,th{padding:.1em 1.2em .1em 0;border-bottom:1px solid #ccc;text-align:start}\
+@media screen and (max-width:36rem){figure{display:block}figure>header{display:flex;gap:.7em;width:auto}figure>header p{flex:1;margin:0}}\
 @page{margin:12mm 14mm;@bottom-center{content:counter(page);font:9pt system-ui,sans-serif}}@media print{body{max-width:none;padding:0;font-size:10pt}img{zoom:.83}}";
 
 /// The characters that cannot stand in a data URL.

@@ -2,10 +2,10 @@
 
 use ringside_lab::Command;
 use ringside_lab::story::{Detail, Picture};
-use ringside_viewer::drawing::scene::{Highlight, Rect, Scene, Shape, Size, with_notes};
+use ringside_viewer::drawing::scene::{Highlight, Rect, Scene, Shape, Size};
 use ringside_viewer::modes::lecture::{LectureChange, LectureMessage};
 use ringside_viewer::pictures::scene_of;
-use ringside_viewer::views::staleness::picture::Chart;
+use ringside_viewer::views::staleness::picture::{Chart, Ink, Trace};
 use ringside_viewer::views::versions::VersionsMessage;
 use ringside_viewer::{LayoutMessage, Message, ViewFrame};
 
@@ -45,15 +45,7 @@ fn scene(tab: &Tab, size: Size, highlight: &Highlight) -> Scene {
     let ViewFrame::Strips(strips) = &tab.model().snapshot.view_frame else {
         return scene_of(&tab.viewer, size).expect("a scene");
     };
-    let chart = with_notes(
-        size,
-        highlight,
-        |size| Some(Chart::of_strips(strips, size)),
-        |chart| &mut chart.scene,
-    );
-    let mut chart = chart.expect("a chart");
-    chart.highlight(highlight);
-    chart.scene
+    Chart::directed(size, highlight, |size| Chart::of_strips(strips, size)).scene
 }
 
 #[test]
@@ -114,6 +106,27 @@ fn a_note_on_any_thing_is_whole_and_covers_nothing() {
             tab.change(LectureChange::ToggleHighlight(name));
         }
     }
+}
+
+#[test]
+fn a_note_on_a_plot_stands_in_its_row_and_covers_no_trace() {
+    let mut tab = step_in(Picture::OverTime);
+    let name = Detail::StaleReads.name().to_owned();
+    tab.change(LectureChange::ToggleHighlight(name.clone()));
+    tab.change(LectureChange::SetNote { name: name.clone(), note: "too many".to_owned() });
+    tab.change(LectureChange::ShowDetail(Detail::Latency, false));
+    tab.change(LectureChange::ShowDetail(Detail::StaleReplicas, false));
+    let ViewFrame::Strips(strips) = &tab.model().snapshot.view_frame else { panic!("no plots") };
+    let highlight = Highlight { is_picking: true, ..tab.model().selection.highlight() };
+    let chart = Chart::directed(STAGE, &highlight, |size| Chart::of_strips(strips, size));
+    let (_, note) = chart.scene.texts().last().expect("the note");
+    let rows = &chart.scene.picks;
+    assert!(
+        rows.iter().all(|row| row.area.overlaps(note) == (row.name == name)),
+        "{note:?} in {rows:?}"
+    );
+    let traces = chart.traces.iter().filter(|trace| trace.ink != Ink::Card);
+    assert!(traces.flat_map(Trace::areas).all(|area| !area.overlaps(note)));
 }
 
 fn check_note(scene: &Scene, case: &str) {

@@ -8,7 +8,7 @@ use ringside_lab::story::Percentile;
 use ringside_language::text;
 use ringside_viewer::LayoutMessage;
 use ringside_viewer::drawing::scene::Rect;
-use ringside_viewer::drawing::scene::{Highlight, Size, TextStyle, with_notes};
+use ringside_viewer::drawing::scene::{Highlight, Size, TextStyle};
 use ringside_viewer::drawing::values::ValueMarks;
 use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::state::theme::Theme;
@@ -80,23 +80,16 @@ impl Room {
         }
         let size =
             Size { width: (self.width / unit_px).floor(), height: (self.height / unit_px).floor() };
-        let lay_out = |size| {
-            Some(match data {
-                ChartData::Strips(strips) => Chart::of_strips(strips, size),
-                ChartData::OneWrite(write, marks) => {
-                    Chart::of_one_write(write.as_deref(), marks, size)
-                }
-                ChartData::Plot { windows: Some(windows), plot, legend, description } => {
-                    Chart::of_windows(windows, plot, legend, description, size)
-                }
-                ChartData::Plot { windows: None, plot, legend, description } => {
-                    Chart::of_plot(plot, legend, description, size)
-                }
-            })
-        };
-        let chart = with_notes(size, highlight, lay_out, |chart| &mut chart.scene);
-        let mut chart = chart.expect("each kind of data has a chart");
-        chart.highlight(highlight);
+        let chart = Chart::directed(size, highlight, |size| match data {
+            ChartData::Strips(strips) => Chart::of_strips(strips, size),
+            ChartData::OneWrite(write, marks) => Chart::of_one_write(write.as_deref(), marks, size),
+            ChartData::Plot { windows: Some(windows), plot, legend, description } => {
+                Chart::of_windows(windows, plot, legend, description, size)
+            }
+            ChartData::Plot { windows: None, plot, legend, description } => {
+                Chart::of_plot(plot, legend, description, size)
+            }
+        });
         (chart, unit_px)
     }
 }

@@ -23,6 +23,7 @@ use highlight::NamedShapes;
 pub use highlight::{Highlight, Pick};
 pub use moves::Pose;
 pub(crate) use moves::{Beat, GroupRole, Move};
+pub(crate) use notes::NoteRoom;
 pub use notes::with_notes;
 pub use shape::{Paint, Rect, Shape};
 pub use text::{Align, Text, TextColour, TextStyle};
@@ -165,6 +166,8 @@ pub struct Scene {
     pub picks: Vec<Pick>,
     /// The things whose label and area do not follow from their shapes.
     labelled: Vec<Pick>,
+    /// The things that are large enough to hold their notes.
+    note_rooms: Vec<NoteRoom>,
     /// The band of "All keys", with its ranges.
     pub band: Option<(Band, Rc<Reach>)>,
     /// The nodes of two Merkle trees, between which the messages of an exchange cross.
@@ -204,6 +207,7 @@ impl Scene {
             bar_buttons: Vec::new(),
             picks: Vec::new(),
             labelled: Vec::new(),
+            note_rooms: Vec::new(),
             band: None,
             arrow_buttons: Vec::new(),
             hashes: Vec::new(),

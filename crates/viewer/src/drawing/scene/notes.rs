@@ -46,6 +46,16 @@ pub fn with_notes<Picture>(
     Some(picture)
 }
 
+/// A thing that holds its note within its own area, as the row of a chart does.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct NoteRoom {
+    pub(crate) name: String,
+    /// What the note's line points at, or `None` for the thing's first text.
+    pub(crate) target: Option<Rect>,
+    /// The areas of what the thing shows besides the scene's shapes.
+    pub(crate) taken: Vec<Rect>,
+}
+
 /// A note's lines in their place, and the ends of its line.
 struct PlacedNote {
     lines: Vec<String>,
@@ -54,6 +64,10 @@ struct PlacedNote {
 }
 
 impl Scene {
+    pub(crate) fn add_note_room(&mut self, room: NoteRoom) {
+        self.note_rooms.push(room);
+    }
+
     /// Adds the notes on the things that the picture has. Returns whether each has found a place.
     fn add_notes(&mut self, highlight: &Highlight) -> bool {
         if highlight.notes.is_empty() {
@@ -67,10 +81,24 @@ impl Scene {
             let Some((note, first)) = highlight.note_on(name).zip(of_thing().next()) else {
                 continue;
             };
-            let targets: Vec<Rect> = of_thing().map(|pick| pick.area).collect();
             self.describe(&format!("{}: {note}.", first.label));
-            let Some(PlacedNote { lines, area, ends }) = self.place_note(note, &targets, &taken)
-            else {
+            let room = self.note_rooms.iter().find(|room| room.name == *name);
+            let targets: Vec<Rect> = match room {
+                Some(room) => {
+                    let title = || {
+                        self.texts().map(|(_, area)| area).find(|area| first.area.contains(*area))
+                    };
+                    Vec::from_iter(room.target.or_else(title))
+                }
+                None => of_thing().map(|pick| pick.area).collect(),
+            };
+            let others = self.labelled.iter().filter(|pick| room.is_none() || pick.name != *name);
+            let mut blocked: Vec<Rect> = others.map(|pick| pick.area).collect();
+            blocked.extend(room.iter().flat_map(|room| &room.taken).chain(&taken));
+            let place = |bounds: Rect| self.place_note(note, &targets, bounds, &blocked);
+            let whole = Rect::between([0.0, self.size.width], [0.0, self.size.height]);
+            let placed = room.and_then(|_| place(first.area)).or_else(|| place(whole));
+            let Some(PlacedNote { lines, area, ends }) = placed else {
                 are_all_placed = false;
                 continue;
             };
@@ -87,19 +115,25 @@ impl Scene {
         are_all_placed
     }
 
-    /// Returns the free place whose line to one of the `targets` is shortest, and best crosses no text.
-    fn place_note(&self, note: &str, targets: &[Rect], taken: &[Rect]) -> Option<PlacedNote> {
+    /// Returns the free place within `bounds` whose line to one of the `targets` is shortest, and best crosses no text.
+    fn place_note(
+        &self,
+        note: &str,
+        targets: &[Rect],
+        bounds: Rect,
+        taken: &[Rect],
+    ) -> Option<PlacedNote> {
         let mut places = Vec::new();
         let wrappings = WIDTHS.map(|width| wrapped(note, width));
         for lines in &wrappings {
             let width = lines.iter().map(|line| STYLE.width(line)).fold(0.0, f64::max);
             let height = lines.len() as f64 * LINE_HEIGHT;
-            let steps = |room: f64, length: f64| {
+            let steps = |start: f64, room: f64, length: f64| {
                 (0..((room - length) / GRID).ceil() as u32)
-                    .map(move |step| length / 2.0 + f64::from(step) * GRID)
+                    .map(move |step| start + length / 2.0 + f64::from(step) * GRID)
             };
-            for y in steps(self.size.height, height) {
-                for area in steps(self.size.width, width)
+            for y in steps(bounds.corner().y, bounds.height, height) {
+                for area in steps(bounds.corner().x, bounds.width, width)
                     .map(|x| Rect::new(Point::new(x, y), width, height))
                 {
                     let ends_at = |target: &Rect| {
@@ -138,9 +172,9 @@ impl Scene {
         best.map(|(_, note)| note)
     }
 
-    /// Lists the areas that a note must keep off: every shape of the still picture, and the rows of a chart.
+    /// Lists the areas of all shapes of the still picture.
     fn taken_areas(&self) -> Vec<Rect> {
-        let mut areas: Vec<Rect> = self.labelled.iter().map(|pick| pick.area).collect();
+        let mut areas = Vec::new();
         for group in self.groups.iter().filter(|group| !group.is_passing) {
             for shape in &group.shapes {
                 let own_areas = match shape {

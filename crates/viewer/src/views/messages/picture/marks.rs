@@ -6,7 +6,7 @@ use ringside_lab::{Anomaly, Contents};
 use super::Diagram;
 use super::columns::{Column, Mark};
 use super::routes::Route;
-use crate::drawing::scene::{ArrowButton, Paint, Rect, Scene, Text};
+use crate::drawing::scene::{ArrowButton, NoteRoom, Paint, Rect, Scene, Text};
 use crate::format;
 
 pub(super) fn draw(scene: &mut Scene, diagram: &Diagram<'_>) {
@@ -14,7 +14,11 @@ pub(super) fn draw(scene: &mut Scene, diagram: &Diagram<'_>) {
         if let Some(route) = route {
             let start = scene.next_shape();
             draw_arrow(scene, diagram, column, *route);
-            diagram.lanes.name_since(scene, start, column.centre.y);
+            // A highlighted lane keeps what it sends, as well as what it gets.
+            let sender = column.step.arrow().and_then(|arrow| diagram.lanes.y(arrow.from));
+            for y in sender.into_iter().chain([column.centre.y]) {
+                diagram.lanes.name_since(scene, start, y);
+            }
         }
     }
     for column in &diagram.columns.all {
@@ -30,6 +34,14 @@ pub(super) fn draw(scene: &mut Scene, diagram: &Diagram<'_>) {
             scene.circle(Paint::Absent, column.centre, reach);
         }
         diagram.lanes.name_since(scene, start, column.centre.y);
+    }
+    for lane in &diagram.lanes.all {
+        let is_on_lane = |column: &&Column<'_>| {
+            column.at <= diagram.now && (column.centre.y - lane.y).abs() < 1.0
+        };
+        let last = diagram.columns.all.iter().rfind(is_on_lane);
+        let target = last.map(|column| Rect::square(column.centre, 2.0 * diagram.columns.radius));
+        scene.add_note_room(NoteRoom { name: lane.name.clone(), target, taken: Vec::new() });
     }
 }
 

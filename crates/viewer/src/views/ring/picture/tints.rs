@@ -1,6 +1,7 @@
 //! The tints by which "Ranges" tells the nodes apart.
 
 use ringside_lab::NodeId;
+use ringside_lab::views::ring::ranges::RangeTransfer;
 
 use crate::drawing::values::Hue::{self, Blue, Green, Orange, Pink, Red, Teal, Violet, Yellow};
 use crate::views::ring::ranges::RangesFrame;
@@ -55,6 +56,13 @@ impl Tints {
             .clone()
             .zip(owners.cycle().skip(1))
             .filter(|(one, next)| [one, next].contains(&&node));
-        pairs.filter_map(|(one, next)| self.of(if one == node { next } else { one })).collect()
+        let neighbours = pairs.map(|(one, next)| if one == node { next } else { one });
+        // A neighbour that has just left still counts, so that the node keeps its tint.
+        let transfers = frame.handover.iter().flat_map(|handover| {
+            let is_from_leaver = |transfer: &&RangeTransfer| handover.left.contains(&transfer.from);
+            handover.transfers.iter().filter(is_from_leaver)
+        });
+        let former = transfers.filter(|transfer| transfer.to == node).map(|transfer| transfer.from);
+        neighbours.chain(former).filter_map(|other| self.of(other)).collect()
     }
 }

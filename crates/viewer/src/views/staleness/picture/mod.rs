@@ -17,7 +17,9 @@ use ringside_lab::plot::Stroke;
 use ringside_lab::timeline::Among;
 
 use crate::drawing::Point;
-use crate::drawing::scene::{Align, Highlight, Rect, Scene, Size, Text, TextStyle};
+use crate::drawing::scene::{
+    Align, Highlight, NoteRoom, Rect, Scene, Size, Text, TextStyle, with_notes,
+};
 use crate::views::cases::CaseMessage;
 use crate::views::staleness::strips::TimeSpan;
 pub use freshness::Freshness;
@@ -63,6 +65,20 @@ pub struct Trace {
     pub form: Form,
     /// The points.
     pub points: Vec<Point>,
+}
+
+impl Trace {
+    /// Lists rectangles that cover it.
+    pub fn areas(&self) -> Vec<Rect> {
+        let dots = self.points.iter().map(|point| Rect::square(*point, GAP));
+        match self.form {
+            Form::Area => Vec::from_iter(dots.reduce(Rect::union)),
+            Form::Dots(_) | Form::Rings(_) => dots.collect(),
+            Form::Line(_) | Form::Dashed(_) => {
+                dots.clone().zip(dots.skip(1)).map(|(start, end)| start.union(end)).collect()
+            }
+        }
+    }
 }
 
 /// The colour of a trace.
@@ -150,6 +166,33 @@ impl Chart {
             percentile_button: None,
             rows: Vec::new(),
         }
+    }
+
+    /// Lays out a chart with its highlight and its notes. A note stands in its own row, and points at the highest value.
+    pub fn directed(size: Size, highlight: &Highlight, lay_out: impl Fn(Size) -> Self) -> Self {
+        let with_rooms = |size| {
+            let mut chart = lay_out(size);
+            for (name, own) in
+                chart.rows.iter().filter(|(name, _)| highlight.note_on(name).is_some())
+            {
+                let is_data =
+                    |trace: &&Trace| matches!(trace.ink, Ink::Data | Ink::Bad | Ink::Warning);
+                let values = chart.traces[own.clone()]
+                    .iter()
+                    .filter(is_data)
+                    .flat_map(|trace| &trace.points);
+                let peak = values.min_by(|one, other| one.y.total_cmp(&other.y));
+                let target = peak.map(|peak| Rect::square(*peak, GAP));
+                let drawn = chart.traces.iter().filter(|trace| trace.ink != Ink::Card);
+                let taken = drawn.flat_map(Trace::areas).collect();
+                chart.scene.add_note_room(NoteRoom { name: name.clone(), target, taken });
+            }
+            Some(chart)
+        };
+        let chart = with_notes(size, highlight, with_rooms, |chart| &mut chart.scene);
+        let mut chart = chart.expect("every size has a chart");
+        chart.highlight(highlight);
+        chart
     }
 
     /// Like [`Scene::highlight`], for the texts and the traces.
