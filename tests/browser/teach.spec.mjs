@@ -26,8 +26,16 @@ test('a ZIP file gets the table of the command, after a byte order mark', async 
   const question = page.waitForEvent('dialog').then((dialog) => dialog.dismiss().then(() => dialog.message()));
   await button(page, 'Forget this class').click();
   expect(await question).toContain('not saved');
+  await button(page, 'Save as CSV').click();
+  await expect(page.getByRole('group', { name: /^Was this group work/ })).toBeFocused();
+  await button(page, 'No, single students').click();
   const printed = spawnSync(process.env.RINGSIDE_COMMAND, ['grade', 'quorums', ZIP, '--csv']).stdout;
   expect(await saved(page, button(page, 'Save as CSV'))).toEqual(Buffer.concat([Buffer.from('\ufeff'), printed]));
+
+  await button(page, 'Remove files').click();
+  await expectNoViolations(page);
+  await page.getByRole('button', { name: /^Remove .*Student 3/ }).first().dblclick();
+  await runUntilText(page.getByRole('main'), 'Of 3 students');
 
   const [run] = await Promise.all([page.context().waitForEvent('page'), page.getByRole('link', { name: 'Watch' }).last().click()]);
   await expect(run.getByRole('main')).toBeVisible();
@@ -42,7 +50,9 @@ test('a lesson has its assignment, its file, and a worksheet that prints alone',
   await page.goto('./#?teach=all');
   const row = page.getByRole('row', { name: /^Two sets that must meet/ });
   await button(row, 'Copy the assignment').click();
-  await expect(page.getByRole('main')).toContainText('#?lesson=quorums~challenge');
+  await page.getByLabel('Public address').fill('https://example.org/');
+  await page.keyboard.press('Enter');
+  await expect(page.getByRole('main')).toContainText('https://example.org/#?lesson=quorums~challenge');
   await expect(page.getByText('Download the app')).toHaveCount(0);
   await expectNoViolations(page);
   expect(JSON.parse(await saved(page, button(row, 'Save this lesson'))).name).toBe('my-quorums');

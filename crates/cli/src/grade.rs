@@ -12,8 +12,8 @@ use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser as _};
 use ringside_teaching::homework::{
     self, Archive, Assignment, Class, Criterion, Gradebook, Item, Layout, LinkGrade, PUZZLES,
-    Submission, archive_among_files, are_class_archives, chosen_levels, csv_table, is_archive,
-    is_ignored, looks_like_link,
+    Submission, TeacherInput, add_items, archive_among_files, are_class_archives, chosen_levels,
+    csv_table, is_archive, is_ignored, looks_like_link,
 };
 use ringside_teaching::lesson::GradeError;
 use serde_json::json;
@@ -28,6 +28,7 @@ use crate::terminal::{coloured, note, print, print_wrapped};
 const EXIT_FAILED: u8 = 1;
 
 #[derive(Args, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are the command's flags")]
 pub(crate) struct Grade {
     /// The name of a built-in lesson, a lesson file, or "puzzles"
     lesson: String,
@@ -44,6 +45,10 @@ pub(crate) struct Grade {
     #[arg(long, value_name = "LAYOUT", default_value = "auto", conflicts_with = "gradescope",
         value_parser = PossibleValuesParser::new(Layout::ALL.map(<&str>::from)).try_map(|name| name.parse::<Layout>().map_err(|_| name)))]
     student_per: Layout,
+
+    /// The homework was done in groups, so a platform's numbers fill `group`, and not `id`
+    #[arg(long, conflicts_with = "gradescope")]
+    groups: bool,
 
     /// Print a table for a spreadsheet
     #[arg(long)]
@@ -64,9 +69,17 @@ pub(crate) fn grade(arguments: &Grade) -> Result<ExitCode> {
         return grade_for_gradescope(arguments);
     }
     let mut gradebook = Gradebook::new(open_assignment(arguments)?);
-    let class = Class::read(&read_arguments(arguments)?, arguments.student_per)?;
-    for text in &class.notes {
+    let mut items = Vec::new();
+    let repeated = add_items(&mut items, read_arguments(arguments)?);
+    let input = TeacherInput { is_group_work: arguments.groups, ..arguments.student_per.into() };
+    let class = Class::read(&items, &input)?;
+    for text in repeated.iter().chain(&class.notes) {
         note(text);
+    }
+    if class.is_from_moodle && !arguments.groups {
+        note(
+            "Moodle's numbers are read as those of students, and fill `id`; for group work, add --groups",
+        );
     }
     if class.submissions.iter().any(|submission| submission.doubt.is_some()) {
         note(
@@ -191,6 +204,12 @@ fn grade_student(gradebook: &mut Gradebook, submission: &Submission) -> homework
             grade.graded_count
         ));
     }
+    if grade.awaits_layout {
+        note(&format!(
+            "{} may be several students with different results, and gets no points without --student-per",
+            submission.name
+        ));
+    }
     grade
 }
 
@@ -246,8 +265,13 @@ fn gradescope_json(title: &str, result: Result<&LinkGrade, impl Display>) -> Res
             "name": "The link", "score": 0, "max_score": 1, "status": "failed", "output": format!("{reason:#}"),
         })],
     };
-    let score = result.ok().and_then(|grading| grading.score.as_deref());
+    let grading = result.ok();
+    // Without a total, Gradescope would add up the goals that a failed challenge has met.
+    let counted = grading.filter(|grading| grading.points > 0);
+    let total = counted
+        .map_or(0, |grading| grading.criteria.iter().filter(|criterion| criterion.is_met).count());
+    let score = grading.and_then(|grading| grading.score.as_deref());
     let output = [Some(title), score].into_iter().flatten().collect::<Vec<_>>().join("\n");
-    let results = json!({ "output": output, "tests": tests });
+    let results = json!({ "score": total, "output": output, "tests": tests });
     Ok(serde_json::to_string_pretty(&results)?)
 }

@@ -9,7 +9,8 @@ use proptest::sample::select;
 use ringside_lab::clean_link;
 use ringside_store::Instant;
 use ringside_teaching::homework::{
-    Archive, ArchiveError, Assignment, Class, Gradebook, Item, Layout, Submission, is_ignored,
+    Archive, ArchiveError, Assignment, Class, Gradebook, Item, Layout, Submission, add_items,
+    is_ignored, remove_item,
 };
 use ringside_teaching::lesson::{INCIDENTS, LESSONS, Lesson, built_in, handout};
 use ringside_test_size::one_in;
@@ -63,7 +64,7 @@ proptest! {
         let files: Vec<_> = files.into_iter().map(|((folder, name), text)| (format!("{folder}{name}"), text)).collect();
         let (items, links) = read(&files, is_in_folder);
         for layout in Layout::ALL {
-            let rows = Class::read(&items, layout).expect("a class").submissions;
+            let rows = Class::read(&items, &layout.into()).expect("a class").submissions;
             let mut found: Vec<_> = rows.iter().flat_map(|row| &row.links).map(|link| clean_link(link)).collect();
             found.sort();
             prop_assert_eq!(&found, &links, "{:?}", layout);
@@ -84,7 +85,7 @@ fn students(files: &[(&str, &str)], layout: Layout) -> String {
 
 /// Lists the students, with a question mark for each doubt.
 fn names(items: &[Item], layout: Layout) -> String {
-    let rows = Class::read(items, layout).expect("a class").submissions;
+    let rows = Class::read(items, &layout.into()).expect("a class").submissions;
     let names = rows.into_iter().map(|row| row.name + row.doubt.map_or("", |_| "?"));
     names.collect::<Vec<_>>().join(", ")
 }
@@ -103,15 +104,37 @@ fn what_can_be_read_in_two_ways_is_marked_and_a_layout_settles_it() {
     assert_eq!(students(&list, Layout::Auto), "monday?");
     assert_eq!(students(&list, Layout::Row), "Mia, Tom");
     assert_eq!(students(&[("a.csv", "Name,Link\nMia,LINK\nTom,")], Layout::Auto), "Mia, Tom");
-    let shared = [("a.csv", "Name,Email,Link\nMia,m@example.org,LINK\nTom,m@example.org,LINK")];
-    assert_eq!(students(&shared, Layout::Auto), "Mia?");
-    assert_eq!(students(&shared, Layout::Row), "Mia");
+    let attempts =
+        ["Eva Roth/first.txt", "Eva Roth/second.txt", "tom.txt"].map(|path| (path, "LINK"));
+    assert_eq!(students(&attempts, Layout::Auto), "Eva Roth?, tom");
+}
+
+#[test]
+fn a_file_counts_once_and_can_be_removed() {
+    let files = |paths: &[&str]| {
+        Item::tree(paths.iter().map(|path| Item::file(Path::new(path), b"Hello")).collect())
+    };
+    let mut items = files(&["all/mia.txt", "all/tom.txt"]);
+    let note = add_items(&mut items, files(&["all/mia.txt", "all/tom.txt", "all/zoe.txt"]));
+    assert_eq!(note.as_deref(), Some("added again, and counted once: all/mia.txt, all/tom.txt"));
+    assert_eq!(names(&items, Layout::Auto), "mia, tom, zoe");
+    assert!(add_items(&mut items, files(&["all/tom.txt"])).is_some());
+    remove_item(&mut items, 0, Some("all/tom.txt"));
+    assert_eq!(names(&items, Layout::Auto), "mia, zoe");
+
+    let mut items = files(&["link.txt"]);
+    assert_eq!(
+        add_items(&mut items, vec![Item::file(Path::new("link.txt"), b"Other bytes")]),
+        None
+    );
+    remove_item(&mut items, 0, None);
+    assert_eq!(items.len(), 1);
 }
 
 #[test]
 fn a_link_with_the_sentence_that_was_asked_for_needs_no_note() {
     let files = ["mia.txt", "tom.txt"].map(|name| (name.to_owned(), "LINK\nThe sets overlap."));
-    let class = Class::read(&read(&files, false).0, Layout::Auto).expect("a class");
+    let class = Class::read(&read(&files, false).0, &Layout::Auto.into()).expect("a class");
     assert_eq!((class.submissions.len(), class.notes), (2, Vec::new()));
 }
 
@@ -189,20 +212,21 @@ fn no_name_is_taken_from_a_file_that_is_not_utf_8() {
     let row = |name: &[u8], number| [name, b",", link(number).as_bytes(), b"\r\n"].concat();
     let list = [b"Name,Link\r\n".to_vec(), row(b"\xa3ukasz", 1), row(b"Zo\xeb", 2)].concat();
     let file = |path: &str, bytes: &[u8]| Item::file(Path::new(path), bytes);
-    let refusal = Class::read(&[file("list.csv", &list)], Layout::Auto).expect_err("not UTF-8");
+    let refusal =
+        Class::read(&[file("list.csv", &list)], &Layout::Auto.into()).expect_err("not UTF-8");
     assert!(refusal.to_string().starts_with("list.csv: line 2 is not UTF-8: save"), "{refusal}");
 
     let folder =
         Item::tree(vec![file("all/list.csv", &list), file("all/mia.txt", &row(b"Zo\xeb", 3))]);
     for layout in [Layout::Auto, Layout::File, Layout::Row] {
-        let rows = Class::read(&folder, layout).expect("a class").submissions;
+        let rows = Class::read(&folder, &layout.into()).expect("a class").submissions;
         let [list, mia] = &rows[..] else { panic!("{rows:?}") };
         assert_eq!((&*mia.name, &mia.links, &mia.doubt), ("mia", &vec![link(3)], &None));
         assert_eq!((&*list.name, list.links.len(), list.unread.len()), ("list", 0, 1));
     }
 
     // As one student's folder, the list and the file share a row.
-    let rows = Class::read(&folder, Layout::Folder).expect("a class").submissions;
+    let rows = Class::read(&folder, &Layout::Folder.into()).expect("a class").submissions;
     let grade = Gradebook::new(Assignment::Challenge(Arc::new(lesson("quorums")))).grade(&rows[0]);
     assert_eq!((rows.len(), grade.points(), &grade.link), (1, None, &None));
     assert!(
@@ -214,7 +238,7 @@ fn no_name_is_taken_from_a_file_that_is_not_utf_8() {
 #[test]
 fn a_long_attachment_keeps_its_link() {
     let (items, links) = read(&[("a.csv".to_owned(), &("2.5\n".repeat(20_000) + "LINK"))], false);
-    let rows = Class::read(&items, Layout::Auto).expect("a class").submissions;
+    let rows = Class::read(&items, &Layout::Auto.into()).expect("a class").submissions;
     assert_eq!(rows.iter().map(|row| clean_link(&row.links[0])).collect::<Vec<_>>(), links);
 }
 

@@ -8,7 +8,9 @@ use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
 use ringside_store::Instant;
-use ringside_teaching::homework::{Assignment, Class, Gradebook, Item, Layout, csv_table};
+use ringside_teaching::homework::{
+    Assignment, Class, Gradebook, Item, Layout, TeacherInput, csv_table,
+};
 use ringside_teaching::lesson::{Lesson, built_in};
 
 const NAMES: &[&str] = &[
@@ -58,7 +60,7 @@ fn link(name: &str, attempt: usize) -> String {
 /// Returns the sorted rows as `name: result`, with a question mark for a doubt.
 fn rows(items: &[Item], layout: Layout) -> Vec<String> {
     let mut gradebook = Gradebook::new(Assignment::Challenge(LESSON.clone()));
-    let class = Class::read(items, layout).expect("a class");
+    let class = Class::read(items, &layout.into()).expect("a class");
     let grades = class.submissions.iter().map(|student| gradebook.grade(student));
     let mut rows: Vec<_> = grades
         .map(|grade| {
@@ -85,7 +87,7 @@ fn file(path: &str, text: &str) -> Item {
 /// Lists, for each row with a link, the values of a parameter in its links.
 fn parameters_by_row(items: &[Item], layout: Layout, parameter: &str) -> Vec<BTreeSet<String>> {
     let value = |link: &String| Some(link.split_once(parameter)?.1.split_once('&')?.0.to_owned());
-    let rows = Class::read(items, layout).expect("a class").submissions.into_iter();
+    let rows = Class::read(items, &layout.into()).expect("a class").submissions.into_iter();
     let values = rows.map(|row| row.links.iter().filter_map(value).collect::<BTreeSet<_>>());
     values.filter(|values| !values.is_empty()).collect()
 }
@@ -180,7 +182,7 @@ fn a_column_of_numbers_is_the_id_unless_it_counts_the_rows() {
             "Name,{header},Link\nMia Stone,{},{mia}\nTom Reed,{},{tom}",
             numbers[0], numbers[1]
         );
-        let rows = Class::read(&pasted(&text), Layout::Auto).expect("a class").submissions;
+        let rows = Class::read(&pasted(&text), &Layout::Auto.into()).expect("a class").submissions;
         rows.into_iter()
             .map(|row| format!("{} {}", row.name, row.id.unwrap_or_default()))
             .collect::<Vec<_>>()
@@ -195,7 +197,7 @@ fn a_column_of_numbers_is_the_id_unless_it_counts_the_rows() {
 fn the_number_of_a_group_is_no_id() {
     let files = ["all/stonemia_14_text.html", "all/red_team_14_902_a.txt"];
     let items = Item::tree(files.map(|path| file(path, &link("Mia", 1))).into());
-    let rows = Class::read(&items, Layout::Auto).expect("a class").submissions;
+    let rows = Class::read(&items, &Layout::Auto.into()).expect("a class").submissions;
     let numbers: Vec<_> =
         rows.iter().map(|row| [row.id.as_deref(), row.group.as_deref()]).collect();
     assert_eq!(numbers, [[None, Some("14")], [Some("14"), None]]);
@@ -222,7 +224,7 @@ fn the_students_of_a_platform_or_a_table_stay_and_a_shared_name_is_a_doubt() {
         ["Eva: refused", "Max: fail", "Mia: pass?", "Tom: pass?"]
     );
 
-    let max = &Class::read(&pasted(&table), Layout::Auto).expect("a class").submissions[1];
+    let max = &Class::read(&pasted(&table), &Layout::Auto.into()).expect("a class").submissions[1];
     let csv = csv_table(&[Gradebook::new(Assignment::Challenge(LESSON.clone())).grade(max)]);
     assert!(csv.contains(",signed,group\nMax,fail") && csv.ends_with(",'=Max,\n"), "{csv}");
 }
@@ -281,7 +283,7 @@ fn a_link_with_another_name_needs_a_look() {
 fn the_sentence_below_a_pasted_link_is_handed_in_with_it() {
     let sentence = "The quorums overlap, so no read is stale.";
     let text = format!("{}\n{sentence}\n{}\nI raised W to three.", link("Mia", 1), link("Tom", 1));
-    let class = Class::read(&pasted(&text), Layout::Auto).expect("a class");
+    let class = Class::read(&pasted(&text), &Layout::Auto.into()).expect("a class");
     let [mia, tom] = &class.submissions[..] else { panic!("{class:?}") };
     assert!(mia.texts[0].contains(sentence), "{mia:?}");
     assert!(tom.texts[0].contains("I raised W to three."), "{tom:?}");
@@ -295,5 +297,181 @@ fn a_short_name_a_number_and_a_file_of_others_links_lose_no_student_silently() {
     assert_eq!(rows(&[file("a.csv", &list)], Layout::Auto).len(), 2);
     let of_others = format!("{}\n{}", link("Tom Lee", 1), link("Uma Roy", 1));
     let files = [file("Mia Stone.txt", &of_others), file("Vic Day.txt", &link("Vic", 1))];
-    assert_eq!(rows(&files, Layout::File), ["Tom Lee: pass?", "Uma Roy: pass?", "Vic Day: pass"]);
+    assert_eq!(
+        rows(&files, Layout::File),
+        ["Mia Stone: refused?", "Tom Lee: pass?", "Uma Roy: pass?", "Vic Day: pass"]
+    );
+}
+
+#[test]
+fn a_signature_fits_only_if_each_word_of_the_shorter_name_has_a_partner() {
+    let fits = |name: &str, signer: &str| !rows_of_list(&[(name, signer)])[0].ends_with('?');
+    for name in [
+        "Mia Stone",
+        "STONE Mia",
+        "M. Stone",
+        "Mia",
+        "Mia Lea Stone",
+        "stonemia",
+        "mstone",
+        "ms",
+        "hw2_mia",
+    ] {
+        assert!(fits(name, "Mia Stone"), "{name}");
+    }
+    for (name, signer) in [
+        ("joergl", "Jörg Lind"),
+        ("annaeck", "Anna Eck"),
+        ("Mueller Zoe", "Zoë Müller"),
+        ("Al Ali", "Ali Alt"),
+    ] {
+        assert!(fits(name, signer), "{name}");
+    }
+    for (name, signer) in [
+        ("Anna Schmidt", "Anna Weber"),
+        ("Hannah Schmidt", "Anna Weber"),
+        ("Dan Lee", "Jordan Smith"),
+        ("Ben Best", "Ben Weber"),
+        ("Anna Annen", "Anna Weber"),
+        ("hannahw", "Anna Weber"),
+    ] {
+        assert!(!fits(name, signer), "{name}");
+    }
+}
+
+#[test]
+fn an_account_joins_only_the_rows_of_one_name() {
+    let class = |names: &[&str], layout| {
+        let lines = names.iter().zip([1, 0, 0]).map(|(name, attempt)| {
+            format!("{name},stone@example.org,https://ringside.example/#{}\n", ATTEMPTS[attempt])
+        });
+        rows(
+            &[file("a.csv", &format!("Name,Email,Link\n{}", lines.collect::<Vec<_>>().concat()))],
+            layout,
+        )
+    };
+    for layout in [Layout::Auto, Layout::Row] {
+        assert_eq!(
+            class(&["Mia Stone", "Tom Stone"], layout),
+            ["Mia Stone: pass?", "Tom Stone: fail?"]
+        );
+        assert_eq!(class(&["Mia Stone", "Mia"], layout), ["Mia Stone: pass?", "Mia: fail?"]);
+        assert_eq!(class(&["Jörg Stone", "STONE Joerg", ""], layout), ["Jörg Stone: pass"]);
+        assert_eq!(
+            class(&["", "Mia Stone", "Tom Stone"], layout),
+            ["Mia Stone: pass?", "Tom Stone: fail?"]
+        );
+    }
+}
+
+#[test]
+fn a_paste_with_one_name_and_one_link_is_that_students() {
+    let unsigned = format!("https://ringside.example/#{}", ATTEMPTS[1]);
+    for text in [
+        "Carla Diaz\nLINK\nThe quorums overlap, so no read is stale.",
+        "LINK\nName: Carla Diaz",
+        "From: Carla Diaz <carla@example.org>\nTo: Eva Lind <lind@example.org>\nDate: Mon, 4 Jan 2027 09:00\n\
+         Subject: Homework\n\nDear Professor Lind,\nhere is my link: LINK\nThe sets overlap.\n\nBest regards,\nCarla",
+    ] {
+        for (link, expected) in [
+            (&link("Carla", 1), "Carla Diaz: pass"),
+            (&unsigned, "Carla Diaz: pass"),
+            (&link("Anna Weber", 1), "Carla Diaz: pass?"),
+        ] {
+            assert_eq!(
+                rows(&pasted(&text.replace("LINK", link)), Layout::Auto),
+                [expected],
+                "{text}"
+            );
+        }
+    }
+}
+
+#[test]
+fn a_row_that_may_be_several_students_has_no_points_if_their_results_differ() {
+    let points = |links: [String; 2], layout: Layout| {
+        let [first, second] = links;
+        let items = [
+            file("monday.txt", &format!("Mia: {first}\nTom: {second}")),
+            file("Al Kim.txt", &link("Al", 1)),
+        ];
+        let row = &Class::read(&items, &layout.into()).expect("a class").submissions[0];
+        let grade = Gradebook::new(Assignment::Challenge(LESSON.clone())).grade(row);
+        (grade.word(), grade.points())
+    };
+    let unsigned = |attempts: [usize; 2]| {
+        attempts.map(|attempt| format!("https://ringside.example/#{}", ATTEMPTS[attempt]))
+    };
+    assert_eq!(points(unsigned([1, 0]), Layout::Auto), ("pass", None));
+    assert_eq!(points(unsigned([1, 0]), Layout::File), ("pass", Some(1)));
+    assert_eq!(points(unsigned([1, 2]), Layout::Auto), ("pass", Some(1)));
+    assert_eq!(points([link("Mia", 1), link("Mia", 0)], Layout::Auto), ("pass", Some(1)));
+}
+
+#[test]
+fn only_the_teacher_says_whether_moodles_numbers_are_those_of_groups() {
+    let owners = ["Default group", "Red Pandas_14", "Team-B_15", "Teamrat Haile_21"];
+    let items = Item::tree(
+        owners.map(|owner| file(&format!("all/{owner}_assignsubmission_file/a.txt"), "")).into(),
+    );
+    for is_group_work in [false, true] {
+        let class = Class::read(&items, &TeacherInput { is_group_work, ..TeacherInput::default() })
+            .expect("a class");
+        assert_eq!(class.submissions[0].name, "Default group");
+        let (ids, groups): (Vec<_>, Vec<_>) =
+            class.submissions.iter().map(|row| (row.id.as_deref(), row.group.as_deref())).unzip();
+        let (filled, empty) = if is_group_work { (groups, ids) } else { (ids, groups) };
+        assert_eq!(
+            (filled, empty),
+            (vec![None, Some("14"), Some("15"), Some("21")], vec![None; 4])
+        );
+    }
+}
+
+/// Students whose names share words or letters, so that only a careful comparison tells them apart.
+const CLASS: &[&str] =
+    &["Anna Weber", "Anna Schmidt", "Hannah Schmidt", "Dan Lee", "Jordan Smith", "Jörg Weber"];
+
+/// Lays out each student's text as the rows of a list, or as files whose paths follow a pattern.
+fn handed_in(work: &[(&str, String)], pattern: &str) -> Vec<Item> {
+    let fill = |(number, (name, text)): (usize, &(&str, String))| {
+        pattern
+            .replace("NAME", name)
+            .replace("ID", &(number + 11).to_string())
+            .replace("TEXT", text)
+    };
+    let filled = work.iter().enumerate().map(fill);
+    match pattern {
+        "NAME\nTEXT" => filled.map(|text| Item::pasted("text", text.as_bytes())).collect(),
+        "NAME,family@example.org,TEXT\n" | "NAME,ID@example.org,TEXT\n" => {
+            vec![file("a.csv", &format!("Name,Email,Link\n{}", filled.collect::<String>()))]
+        }
+        _ => Item::tree(filled.zip(work).map(|(path, (_, text))| file(&path, text)).collect()),
+    }
+}
+
+proptest! {
+    #[test]
+    fn every_student_has_a_row_and_a_link_that_another_has_signed_raises_a_doubt(
+        names in subsequence(CLASS, 2..=CLASS.len()).prop_shuffle(),
+        links in prop::collection::vec((prop::option::of(select(CLASS)), 0..3_usize), CLASS.len()),
+        pattern in select(&[
+            "NAME\nTEXT",
+            "NAME,family@example.org,TEXT\n",
+            "NAME,ID@example.org,TEXT\n",
+            "all/NAME.txt",
+            "all/NAME/a.txt",
+            "all/NAME_ID_assignsubmission_file/a.txt",
+            "all/ID-77 - NAME - Jan 4, 2027 900 AM/a.txt",
+        ][..]),
+    ) {
+        let work: Vec<_> = names.iter().zip(&links).map(|(name, (signer, attempt))| (*name, link(signer.unwrap_or(name), *attempt))).collect();
+        let found = rows(&handed_in(&work, pattern), Layout::Auto);
+        prop_assert_eq!(found.len(), names.len(), "{:?}", found);
+        for (name, (signer, attempt)) in names.iter().zip(&links) {
+            let row = found.iter().find(|row| row.starts_with(name)).expect(name);
+            prop_assert_eq!(row.contains(": pass"), *attempt > 0, "{}", row);
+            prop_assert!(signer.is_none_or(|signer| signer == *name) || row.ends_with('?'), "{}", row);
+        }
+    }
 }

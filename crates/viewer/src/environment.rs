@@ -27,7 +27,8 @@ pub struct Environment {
     /// What earlier visits have stored.
     pub storage: Storage,
     /// Whether the browser has promised not to delete that storage by itself.
-    pub is_storage_persistent: bool,
+    /// It is `None` until the browser has been asked.
+    pub is_storage_persistent: Option<bool>,
     /// The date at which the clock read zero, in milliseconds since 1970.
     pub started_ms: u64,
     /// The language that texts are written in.

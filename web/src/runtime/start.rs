@@ -4,6 +4,7 @@ use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
 
 use gloo::events::{EventListener, EventListenerOptions};
+use gloo::timers::callback::Timeout;
 use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::runs::url::UrlMessage;
 use ringside_viewer::state::language::Language;
@@ -20,6 +21,10 @@ use crate::translations::LanguageFile;
 const PREFERS_DARK: &str = "(prefers-color-scheme: dark)";
 const SMALL_WINDOW: &str = "(width < 860px), (height < 500px)";
 const REDUCED_MOTION: &str = "(prefers-reduced-motion: reduce)";
+
+/// The time after which the app loads the code that stores a run, even without any input. Until then, a slow network
+/// that a whole class shares carries only the first screen.
+const SETTLED_MS: u32 = 10_000;
 
 /// The events that count as the user's first input.
 const INPUTS: [&str; 5] = ["pointermove", "pointerdown", "keydown", "focusin", "dragenter"];
@@ -103,6 +108,9 @@ impl Runtime {
             EventListener::once(&window, name, move |_| runtime.send(BrowserMessage::FirstInput))
                 .forget();
         }
+        let runtime = self.clone();
+        let delay_ms = if gloo::utils::document().hidden() { 0 } else { SETTLED_MS };
+        Timeout::new(delay_ms, move || runtime.send(BrowserMessage::Settled)).forget();
         self.report_changes(REDUCED_MOTION, BrowserMessage::ReducedMotion);
         self.report_changes(SMALL_WINDOW, BrowserMessage::SmallWindow);
     }
@@ -134,7 +142,7 @@ fn environment() -> Environment {
         watched_student: url::take_watched_student(),
         entry: history::current(),
         storage: Storage::read(storage::load),
-        is_storage_persistent: false,
+        is_storage_persistent: None,
         started_ms: (js_sys::Date::now() - clock_ms()) as u64,
         language: Language::English,
         missing_language: None,

@@ -230,12 +230,40 @@ fn gradescope_always_gets_a_result() {
         for results in graded(&[("answer.txt", text)], &[argument, "--gradescope"]) {
             assert_eq!(results["tests"][0]["status"], status, "{results}");
             assert!(results["tests"][0]["output"].to_string().contains(output), "{results}");
+            let tests = results["tests"].as_array().expect("tests");
+            assert_eq!(results["score"], if status == "passed" { tests.len() } else { 0 });
         }
     }
     let output = ringside(&["grade", "nothing", "#A", "--gradescope"]);
     let results: Value = serde_json::from_slice(&output.stdout).expect("JSON");
     assert_eq!(output.status.code(), Some(2));
     assert!(results["tests"][0]["output"].to_string().contains("nothing"), "{results}");
+}
+
+#[test]
+fn gradescope_gives_nothing_for_the_goals_that_a_failed_challenge_meets() {
+    let lesson = ringside_teaching::lesson::built_in("quorums").expect("built in").expect("valid");
+    let output =
+        ringside(&["grade", "quorums", &lesson.attempt_link(&[]).expect("a link"), "--gradescope"]);
+    let results: Value = serde_json::from_slice(&output.stdout).expect("JSON");
+    assert!(results["tests"].as_array().expect("tests").iter().any(|test| test["score"] == 1));
+    assert_eq!(results["score"], 0);
+}
+
+#[test]
+fn moodles_numbers_are_ids_unless_it_was_group_work() {
+    let files = [("Red Pandas_14_assignsubmission_file/a.txt", "LINK")];
+    for (options, column) in [(&[".", "--json"][..], "id"), (&[".", "--json", "--groups"], "group")]
+    {
+        for output in grade(&files, options) {
+            let rows: Value = serde_json::from_slice(&output.stdout).expect("JSON");
+            assert_eq!(rows[0][column], "14");
+            assert_eq!(
+                String::from_utf8_lossy(&output.stderr).contains("--groups"),
+                column == "id"
+            );
+        }
+    }
 }
 
 #[test]

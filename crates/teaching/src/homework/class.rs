@@ -7,6 +7,7 @@ use ringside_lab::format::shortened;
 use ringside_language::text;
 use strum::{EnumString, IntoStaticStr};
 
+use super::accounts::Accounts;
 use super::class_list::{ClassList, Shape, StudentEntry};
 use super::files::{Content, Item, Neighbours, Owner, UnreadableFile};
 use super::platforms::{
@@ -39,6 +40,41 @@ impl Layout {
     pub const ALL: [Self; 4] = [Self::Auto, Self::File, Self::Folder, Self::Row];
 }
 
+/// What the teacher knows about a class, besides its files.
+#[derive(Debug, Default)]
+pub struct TeacherInput {
+    /// What one student is.
+    pub layout: Layout,
+    /// Whether a platform's numbers are those of groups.
+    pub is_group_work: bool,
+    /// The links that the teacher has copied from unread files.
+    pub pasted: Vec<PastedLink>,
+}
+
+impl From<Layout> for TeacherInput {
+    fn from(layout: Layout) -> Self {
+        Self { layout, ..Self::default() }
+    }
+}
+
+/// A text that the teacher has pasted into a student's row.
+#[derive(Debug)]
+pub struct PastedLink {
+    /// The name of the row.
+    pub student: String,
+    /// One of the row's files, which tells it from a row of the same name.
+    pub file: String,
+    /// The text.
+    pub text: Item,
+}
+
+impl PastedLink {
+    /// Whether it belongs to the row with this name and these files.
+    pub fn is_for(&self, student: &str, files: &[String]) -> bool {
+        self.student == student && files.contains(&self.file)
+    }
+}
+
 /// Returns an unpacked archive that was chosen beside other files, if it is a platform's download. Any other is one
 /// student's attachment, which is not read.
 pub fn archive_among_files(path: &Path, unpacked: Item) -> Item {
@@ -47,7 +83,11 @@ pub fn archive_among_files(path: &Path, unpacked: Item) -> Item {
         ..Class::default()
     };
     let is_students = student_in(path).is_some_and(|(platform, _)| platform != Platform::Canvas);
-    if class.is_from_platform(&unpacked) && !is_students { unpacked } else { Item::file(path, &[]) }
+    if class.is_from_platform(&unpacked) && !is_students {
+        unpacked
+    } else {
+        Item::attached_archive(path, &unpacked)
+    }
 }
 
 /// Whether the files come from Canvas. The names of class lists can have Canvas's form by chance, so they count only
@@ -100,8 +140,12 @@ pub struct Class {
     pub submissions: Vec<Submission>,
     /// What was skipped, merged or guessed.
     pub notes: Vec<String>,
+    /// Whether files have Moodle's names, which do not show whether a number is a student's or a group's.
+    pub is_from_moodle: bool,
     /// The index of the submission of each student whom a platform or an account identifies.
     indices: BTreeMap<String, usize>,
+    accounts: Accounts,
+    is_group_work: bool,
     is_from_canvas: bool,
     layout: Layout,
     /// The doubt about the file or folder that is being read.
@@ -114,8 +158,17 @@ impl Class {
     /// # Errors
     ///
     /// Fails if the only item is a file that cannot be read, and may be the list of the whole class.
-    pub fn read(items: &[Item], layout: Layout) -> Result<Self, UnreadableFile> {
-        let mut class = Self { is_from_canvas: is_from_canvas(items), layout, ..Self::default() };
+    pub fn read(items: &[Item], input: &TeacherInput) -> Result<Self, UnreadableFile> {
+        let TeacherInput { layout, is_group_work, ref pasted } = *input;
+        let mut leaves = items.iter().flat_map(Item::leaves);
+        let mut class = Self {
+            is_from_canvas: is_from_canvas(items),
+            is_from_moodle: leaves
+                .any(|leaf| matches!(student_in(&leaf.path), Some((Platform::Moodle, _)))),
+            is_group_work,
+            layout,
+            ..Self::default()
+        };
         let neighbours = Neighbours::of(items);
         let has_one_folder = items.iter().filter(|item| item.is_folder()).count() == 1;
         for item in class.without_index(items) {
@@ -138,20 +191,36 @@ impl Class {
                 (_, Layout::File | Layout::Row) => class.add_files(item),
             }
         }
-        class.submissions = signatures::apply(class.submissions);
-        for (submission, number) in class.submissions.iter_mut().zip(1_usize..) {
-            if submission.name.is_empty() {
-                submission.name = submission.id.clone().unwrap_or_else(|| number.to_string());
+        class.finish(pasted);
+        Ok(class)
+    }
+
+    /// Names the rows, adds the pasted links, and then checks all rows alike.
+    fn finish(&mut self, pasted: &[PastedLink]) {
+        self.accounts.warn_of_shared(&mut self.submissions);
+        let mut rows = signatures::name_rows(std::mem::take(&mut self.submissions));
+        for (row, number) in rows.iter_mut().zip(1_usize..) {
+            if row.name.is_empty() {
+                row.name = row.id.clone().unwrap_or_else(|| number.to_string());
             }
         }
-        if layout == Layout::Auto {
-            doubts::warn_of_duplicate_students(&mut class.submissions);
-        } else {
-            doubts::warn_only_of_whole_class_rows(&mut class.submissions);
+        let names = distinct_names(&rows);
+        for (row, name) in rows.iter_mut().zip(&names) {
+            for link in pasted {
+                if link.is_for(name, &row.files) {
+                    row.add_pasted(&link.text);
+                }
+            }
         }
-        doubts::warn_of_shared_ids(&mut class.submissions);
-        class.make_names_distinct();
-        Ok(class)
+        signatures::check(&mut rows);
+        if self.layout == Layout::Auto {
+            doubts::warn_of_duplicate_students(&mut rows);
+        } else {
+            doubts::warn_only_of_whole_class_rows(&mut rows);
+        }
+        doubts::warn_of_shared_ids(&mut rows);
+        self.submissions =
+            rows.into_iter().zip(names).map(|(row, name)| Submission { name, ..row }).collect();
     }
 
     fn add_files(&mut self, item: &Item) {
@@ -213,14 +282,16 @@ impl Class {
         for index in indexes {
             let note = text!("{name} has the comments of all students", name = index.label());
             if index.link_count() > 0 {
-                self.add(
-                    None,
-                    Submission { doubt: Some(note.clone()), ..self.named_submission(index) },
-                );
+                self.add(None, self.guessed_submission(index, Some(note.clone())));
             }
             self.notes.push(note);
         }
         others
+    }
+
+    /// Reads an item as one student's work. With a `doubt`, it may also be that of several.
+    fn guessed_submission(&self, item: &Item, doubt: Option<String>) -> Submission {
+        Submission { may_be_several: doubt.is_some(), doubt, ..self.named_submission(item) }
     }
 
     fn named_submission(&self, item: &Item) -> Submission {
@@ -228,7 +299,8 @@ impl Class {
             Submission { longer_name: Some(item.label()), ..Submission::of_item(item) };
         let source = match self.platform_student(&item.path) {
             Some(Student { label, id, is_group }) => {
-                let (id, group) = if is_group { (None, id) } else { (id, None) };
+                let (id, group) =
+                    if is_group || self.is_group_work { (None, id) } else { (id, None) };
                 return Submission {
                     name: label,
                     id,
@@ -300,7 +372,7 @@ impl Class {
         let doubt =
             note.clone().filter(|_| student.is_some() || item.is_folder() || item.link_count() > 1);
         self.notes.extend(note);
-        self.add(student, Submission { doubt, ..self.named_submission(item) });
+        self.add(student, self.guessed_submission(item, doubt));
     }
 
     /// Adds a file or a folder that was given by itself.
@@ -343,6 +415,15 @@ impl Class {
         {
             self.notes.push(doubt.clone());
             self.doubt = Some(doubt);
+            // A student whose links are all signed by others keeps a row.
+            if item.has_several_signers() && !item.is_signed_by_namesake() {
+                let row = Submission {
+                    name: item.name(),
+                    files: vec![item.label()],
+                    ..Submission::default()
+                };
+                self.add(None, row);
+            }
         }
         if let Content::Text { list, .. } = &item.content {
             self.add_list(item, list);
@@ -382,24 +463,7 @@ impl Class {
             let blind_name = worksheet_id(&name).and_then(|id| name.strip_suffix(id));
             Student::new(blind_name.map_or(&name, |prefix| prefix.trim_end()), id).label
         });
-        let earlier = account.as_ref().and_then(|account| self.indices.get(account)).copied();
-        let mut doubt = doubt.map(str::to_owned);
-        if let Some(earlier) = earlier.map(|index| &self.submissions[index].name)
-            && !earlier.eq_ignore_ascii_case(&name)
-        {
-            let note =
-                text!("{name} has the account of {earlier}, so both rows are read as one student");
-            doubt = names::personal_words(&name)
-                .is_disjoint(&names::personal_words(earlier))
-                .then(|| note.clone());
-            self.notes.push(note);
-        }
-        let index = earlier
-            .or_else(|| self.indices.get(label.as_ref()?).copied())
-            .unwrap_or(self.submissions.len());
-        for identity in account.iter().chain(&label) {
-            self.indices.insert(identity.clone(), index);
-        }
+        let index = self.row_of(&name, account.as_deref(), label);
         let submission = Submission {
             longer_name: detail.map(|detail| format!("{name} ({detail})")),
             source: if account.is_some() { Source::Account } else { Source::Row },
@@ -408,26 +472,54 @@ impl Class {
             id,
             email,
             links,
-            doubt,
+            doubt: doubt.map(str::to_owned).or_else(|| self.doubt.clone()),
             files: vec![file.label()],
             texts: vec![text],
             is_in_table: list.has_header,
             ..Submission::default()
         };
-        self.add(account.or(label), submission);
+        match self.submissions.get_mut(index) {
+            Some(row)
+                if account.is_some_and(|account| {
+                    row.name.to_lowercase() == account && submission.name.to_lowercase() != account
+                }) && row.source == Source::Account =>
+            {
+                row.name.clone_from(&submission.name);
+                row.longer_name.clone_from(&submission.longer_name);
+                row.merge(submission);
+            }
+            Some(row) => row.merge(submission),
+            None => self.submissions.push(submission),
+        }
     }
 
-    fn make_names_distinct(&mut self) {
-        let mut counts: BTreeMap<String, usize> = BTreeMap::new();
-        for submission in &self.submissions {
-            *counts.entry(submission.name.clone()).or_default() += 1;
+    /// Returns the index of the submission that a row of a list joins, or else the next index. `label` is the name that
+    /// a platform would give to the row.
+    fn row_of(&mut self, name: &str, account: Option<&str>, label: Option<String>) -> usize {
+        // Blackboard names its files by the account.
+        let new_account = account.filter(|account| !self.accounts.contains(account));
+        let identities: Vec<String> =
+            new_account.map(str::to_owned).into_iter().chain(label).collect();
+        let known = identities.iter().find_map(|identity| self.indices.get(identity));
+        let mut index = known.copied().unwrap_or(self.submissions.len());
+        if let Some(account) = account {
+            // A row without a name is named by its account.
+            let own_name = if name.to_lowercase() == account { "" } else { name };
+            index = self.accounts.row(account, own_name, index);
         }
-        for submission in &mut self.submissions {
-            if counts[&submission.name] > 1
-                && let Some(longer_name) = submission.longer_name.take()
-            {
-                submission.name = longer_name;
-            }
-        }
+        self.indices.extend(identities.into_iter().map(|identity| (identity, index)));
+        index
     }
+}
+
+/// Returns the name of each row, in its longer form if another row has the same name.
+fn distinct_names(rows: &[Submission]) -> Vec<String> {
+    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
+    for row in rows {
+        *counts.entry(&row.name).or_default() += 1;
+    }
+    let name = |row: &Submission| {
+        row.longer_name.as_ref().filter(|_| counts[&*row.name] > 1).unwrap_or(&row.name).clone()
+    };
+    rows.iter().map(name).collect()
 }

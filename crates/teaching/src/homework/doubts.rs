@@ -105,6 +105,7 @@ pub(super) fn warn_only_of_whole_class_rows(rows: &mut [Submission]) {
             row.link_count >= MIN_CLASS_SIZE && 2 * row.link_count > total_links;
         let may_hold_class = could_be_split
             && (has_links_of_a_class || (is_no_other_row_a_folder && has_many_links));
+        row.may_be_several = false;
         row.doubt = may_hold_class.then(|| {
             text!("{name} is read as one student, but may hold the whole class", name = row.name)
         });

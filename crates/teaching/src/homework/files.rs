@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
+use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher, Hash};
 use std::path::{Path, PathBuf};
 
 use ringside_lab::encoding::{NotText, text_of};
@@ -41,6 +42,8 @@ pub struct Item {
     pub(super) content: Content,
     /// Whether it is pasted text, which has no name that could be a student's.
     pub(super) is_pasted: bool,
+    /// A hash of a file's bytes, if they are known.
+    pub(super) digest: Option<u64>,
 }
 
 #[derive(Debug)]
@@ -92,11 +95,21 @@ pub(super) enum Owner {
 
 impl Item {
     fn new(path: &Path, content: Content) -> Self {
-        Self { path: path.to_owned(), content, is_pasted: false }
+        Self { path: path.to_owned(), content, is_pasted: false, digest: None }
     }
 
     /// Reads a file.
     pub fn file(path: &Path, bytes: &[u8]) -> Self {
+        Self { digest: Some(digest_of(bytes)), ..Self::decoded(path, bytes) }
+    }
+
+    /// Stands for a student's archive, which is not read.
+    pub(super) fn attached_archive(path: &Path, unpacked: &Self) -> Self {
+        let digests: Vec<_> = unpacked.files().iter().map(|file| file.digest).collect();
+        Self { digest: Some(digest_of(digests)), ..Self::decoded(path, &[]) }
+    }
+
+    fn decoded(path: &Path, bytes: &[u8]) -> Self {
         if is_archive(path) {
             return Self::unreadable(path, text!("unpack this archive, and grade its folder"));
         }
@@ -136,7 +149,7 @@ impl Item {
 
     /// Reads pasted text, which is a class list in every layout. Messages call it `name`.
     pub fn pasted(name: &str, bytes: &[u8]) -> Self {
-        Self { is_pasted: true, ..Self::file(Path::new(name), bytes) }
+        Self { is_pasted: true, ..Self::decoded(Path::new(name), bytes) }
     }
 
     /// Takes a link as the work of a student without a name.
@@ -279,16 +292,24 @@ impl Item {
         self.list(Shape::BareRows).or(labelled)
     }
 
+    /// Lists the different names in its links, in lower case.
+    fn signers(&self) -> BTreeSet<String> {
+        self.leaves().into_iter().flat_map(|file| signers(file.readable_links())).collect()
+    }
+
+    fn readable_links(&self) -> &[String] {
+        if let Content::Text { links, .. } = &self.content { links } else { &[] }
+    }
+
+    /// Whether one of its links is signed with its own name.
+    pub(super) fn is_signed_by_namesake(&self) -> bool {
+        self.signers().iter().any(|signer| names::fit(signer, &self.name()))
+    }
+
     /// Whether its links are signed with different names. A folder that has one of these names does not count, because
     /// it is that student's.
     pub(super) fn has_several_signers(&self) -> bool {
-        let signed = self.leaves().into_iter().flat_map(|file| match &file.content {
-            Content::Text { links, .. } => signers(links),
-            _ => BTreeSet::new(),
-        });
-        let signers: BTreeSet<String> = signed.collect();
-        let is_own = |signer: &String| self.is_folder() && names::are_similar(signer, &self.name());
-        signers.len() > 1 && !signers.iter().any(is_own)
+        self.signers().len() > 1 && !(self.is_folder() && self.is_signed_by_namesake())
     }
 
     pub(super) fn owner(&self) -> Owner {
@@ -387,10 +408,20 @@ impl Neighbours {
         let shared = with_link()
             .filter(|item| self.name_counts[&item.name()] > 1 && item.owner() == Owner::Student)
             .count();
+        let is_attempt = |item: &Item| {
+            item.owner() == Owner::Student && names::person_in(&item.name()).is_none()
+        };
         folder.owner() == Owner::Student
+            || (names::names_person(&folder.name())
+                && !folder.has_several_signers()
+                && with_link().all(is_attempt))
             || self.student_folder_count > 1
             || shared * 2 >= with_link().count()
     }
+}
+
+fn digest_of(content: impl Hash) -> u64 {
+    BuildHasherDefault::<DefaultHasher>::new().hash_one(content)
 }
 
 /// Decodes a text, or takes the address from a shortcut of macOS.

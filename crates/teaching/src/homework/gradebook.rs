@@ -1,13 +1,13 @@
 //! Grades the submissions of a class, and sums them up.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ringside_lab::escape::spreadsheet_text;
 use ringside_lab::format::first_few;
 use ringside_language::text;
 use thiserror::Error;
 
-use super::signatures::signature;
+use super::signatures::{have_one_signer, signature};
 use super::{Assignment, LinkGrade, Submission, UnreadableFile, links};
 use crate::lesson::{GradeError, Grader};
 use crate::puzzle::{ProgressError, PuzzleProgress};
@@ -51,6 +51,9 @@ pub struct Grade {
     pub link: Option<String>,
     /// The number of the student's links that could be graded.
     pub graded_count: usize,
+    /// Whether the points wait until the teacher says what one student is, because the links have different results and
+    /// may be different people's.
+    pub awaits_layout: bool,
 }
 
 impl Grade {
@@ -75,9 +78,9 @@ impl Grade {
         (!names.is_empty()).then(|| text!("not read: {files}", files = first_few(&names, 10)))
     }
 
-    /// Returns the student's points, or `None` without a verdict.
+    /// Returns the student's points, or `None` without a verdict, or while they would be a guess.
     pub fn points(&self) -> Option<usize> {
-        Some(self.result.as_ref().ok()?.points)
+        Some(self.result.as_ref().ok().filter(|_| !self.awaits_layout)?.points)
     }
 
     /// Returns the link that counts, as a browser can open it.
@@ -155,12 +158,17 @@ impl Gradebook {
                 .cloned()
                 .map_or(SubmissionError::NoLink, SubmissionError::File))
         };
+        let points: BTreeSet<Option<usize>> =
+            results.clone().map(|(_, result)| Some(result.as_ref().ok()?.points)).collect();
         let doubt = submission.identity_doubt.clone().or_else(|| submission.doubt.clone());
         Some(Grade {
             submission: Submission { doubt, ..submission.clone() },
             result: best.map_or_else(no_link, |(_, result)| result.clone()),
             link: best.map(|(link, _)| link.clone()),
             graded_count: results.filter(|(_, result)| result.is_ok()).count(),
+            awaits_layout: submission.may_be_several
+                && points.len() > 1
+                && !have_one_signer(&submission.links),
         })
     }
 

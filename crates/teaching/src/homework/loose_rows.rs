@@ -4,24 +4,41 @@ use ringside_language::text;
 
 use super::class_list::{SEPARATORS, StudentEntry};
 use super::links::{excerpt, is_homework_link};
-use super::names::{are_similar, begins_with_label, is_phrase, names_person, person_in};
+use super::names::{begins_with_label, fit, is_phrase, names_person, person_in};
 use super::signatures::signers;
+
+/// The labels before a student's name in a note or an email, in English and German.
+const NAME_LABELS: [&str; 3] = ["name", "from", "von"];
+/// The labels of an email's other headers.
+const HEADER_LABELS: [&str; 10] =
+    ["to", "cc", "subject", "date", "sent", "reply-to", "an", "betreff", "datum", "gesendet"];
 
 /// Returns the students in some rows, and the text of each row that is not used.
 pub(super) fn students(rows: &[StudentEntry]) -> (Vec<StudentEntry>, Vec<String>) {
     let (mut unused, mut students): (Vec<_>, Vec<_>) = rows.iter().cloned().partition(is_sentence);
-    if rows.iter().any(|row| !signers(&row.links).is_empty()) {
-        // Signed links need no names beside them, so they often come within the greetings of emails.
-        let is_student = |row: &StudentEntry| {
-            has_homework(row) || (names_person(&row.name) && !begins_with_label(&row.name))
+    for row in students.iter_mut().filter(|row| row.links.is_empty()) {
+        if let Some(name) = after_label(&row.name, &NAME_LABELS) {
+            row.name = name.split_once(" <").map_or(name, |(name, _)| name).replace('"', "");
+        }
+    }
+    let with_link: Vec<_> = rows.iter().filter(|row| has_homework(row)).collect();
+    let is_one_hand_in = matches!(with_link[..], [only] if !names_person(&only.name));
+    if is_one_hand_in || with_link.iter().any(|row| !signers(&row.links).is_empty()) {
+        // Such links often come within the headers and the greetings of emails.
+        let is_name = |name: &str| {
+            names_person(name)
+                && !begins_with_label(name)
+                && after_label(name, &HEADER_LABELS).is_none()
         };
-        unused.extend(students.extract_if(.., |row| !is_student(row)));
+        unused.extend(students.extract_if(.., |row| !has_homework(row) && !is_name(&row.name)));
     }
     let is_pair = |pair: &[StudentEntry]| {
         matches!(pair, [name, link]
             if name.links.is_empty() && person_in(&name.name).is_some() && is_bare_link(link))
     };
-    if students.len() > 2 && students.chunks(2).all(is_pair) {
+    if is_one_hand_in && let Some(student) = single_student(&students) {
+        students = vec![student];
+    } else if students.len() > 2 && students.chunks(2).all(is_pair) {
         students.chunks_mut(2).for_each(|pair| take_links(pair, 0));
     } else {
         for index in 1..students.len() {
@@ -44,18 +61,34 @@ fn take_links(pair: &mut [StudentEntry], named: usize) {
     let row = &mut pair[named];
     row.links = links;
     row.text = excerpt(&format!("{}\n{text}", row.text.trim_end()));
-    if let Some((_, name)) =
-        row.name.split_once(':').filter(|(label, _)| label.eq_ignore_ascii_case("name"))
-    {
-        row.name = name.trim().to_owned();
-    }
 }
 
-/// Whether a row has only a link, whose signature is the name that stands alone in the other row.
+/// Returns the rest of a line that begins with one of the labels and a colon.
+fn after_label<'line>(line: &'line str, labels: &[&str]) -> Option<&'line str> {
+    let (label, rest) = line.split_once(':')?;
+    labels.iter().any(|known| label.eq_ignore_ascii_case(known)).then(|| rest.trim())
+}
+
+/// Joins the row of a link with the other rows, if these name one person, and the link has at most one signature.
+fn single_student(rows: &[StudentEntry]) -> Option<StudentEntry> {
+    let (with_link, named): (Vec<_>, Vec<_>) = rows.iter().partition(|row| has_homework(row));
+    let [link] = with_link[..] else { return None };
+    let name = &named.iter().max_by_key(|row| row.name.len())?.name;
+    let is_one_student =
+        signers(&link.links).len() <= 1 && named.iter().all(|row| fit(&row.name, name));
+    let lines: Vec<&str> = rows.iter().map(|row| row.text.trim_end()).collect();
+    is_one_student.then(|| StudentEntry {
+        name: name.clone(),
+        text: excerpt(&lines.join("\n")),
+        ..link.clone()
+    })
+}
+
+/// Whether a row has a link without a name, whose signature is the name that stands alone in the other row.
 fn is_signed_by(link: &StudentEntry, name: &StudentEntry) -> bool {
-    is_bare_link(link)
+    !names_person(&link.name)
         && name.links.is_empty()
-        && signers(&link.links).iter().any(|signer| are_similar(signer, &name.name))
+        && signers(&link.links).iter().any(|signer| fit(signer, &name.name))
 }
 
 fn has_homework(row: &StudentEntry) -> bool {

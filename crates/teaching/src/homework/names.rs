@@ -1,4 +1,4 @@
-//! Tells the name of a person from a student's own label, such as "First try", in a file without a header.
+//! Compares the names of people, and tells them from a student's own labels, such as "First try".
 
 use std::collections::BTreeSet;
 
@@ -23,19 +23,10 @@ const FILE_WORDS: &str = "again attachment class doc document download explanati
 const ANONYMOUS_WORDS: &str = "anon participant participante partecipante deelnemer teilnehmer in";
 /// A number with fewer digits counts tasks or attempts, and a longer number can be a student's.
 const MIN_STUDENT_NUMBER_DIGITS: usize = 3;
-/// A shorter word occurs within other names by chance.
-const MIN_PART_BYTES: usize = 3;
-/// The letters whose accent is no character of its own, and the spellings of umlauts.
-const SPELLINGS: [(&str, &str); 8] = [
-    ("ß", "ss"),
-    ("ø", "o"),
-    ("ł", "l"),
-    ("ı", "i"),
-    ("đ", "d"),
-    ("ae", "a"),
-    ("oe", "o"),
-    ("ue", "u"),
-];
+/// The most words of a name that are compared with a signature, because every order of them is tried.
+const MAX_COMPARED_WORDS: usize = 7;
+/// The letters whose accent is no character of its own.
+const SPELLINGS: [(char, &str); 5] = [('ß', "ss"), ('ø', "o"), ('ł', "l"), ('ı', "i"), ('đ', "d")];
 
 fn is_listed(word: &str, list: &str) -> bool {
     list.split(' ').any(|listed| listed == word)
@@ -133,21 +124,70 @@ pub(super) fn personal_words(name: &str) -> BTreeSet<String> {
     words(name).filter_map(personal).collect()
 }
 
-/// Whether two names share a word or a part of one, whatever their case and accents: `Mia Müller` and `muellerm`.
-pub(super) fn are_similar(name: &str, other: &str) -> bool {
-    let [words, others] = [name, other].map(|name| personal_words(&without_accents(name)));
-    let is_part = |part: &str, word: &str| {
-        part == word || (part.len() >= MIN_PART_BYTES && word.contains(part))
-    };
-    without_accents(name) == without_accents(other)
-        || words
-            .iter()
-            .any(|word| others.iter().any(|other| is_part(word, other) || is_part(other, word)))
+/// Returns the sorted words of a name, so that case, accents, order and the spelling of umlauts do not matter.
+pub(super) fn plain_words(name: &str) -> Vec<String> {
+    let mut words: Vec<String> = words(&plain_spelling(name)).map(str::to_owned).collect();
+    words.sort_unstable();
+    words
 }
 
-/// Returns a name in lower case, in the letters that remain when a platform writes it in ASCII.
-fn without_accents(name: &str) -> String {
-    let plain: String =
-        name.to_lowercase().nfd().filter(|letter| !is_combining_mark(*letter)).collect();
-    SPELLINGS.iter().fold(plain, |name, (from, to)| name.replace(from, to))
+/// Whether two names can be one person's. Each word of the name with fewer words must begin, or be begun by, a different
+/// word of the other. A single word may also join the other's words or initials, as `stonemia` and `mstone` do.
+pub(super) fn fit(name: &str, other: &str) -> bool {
+    let [mut fewer, mut more] = [name, other].map(compared_words);
+    if fewer.len() > more.len() {
+        std::mem::swap(&mut fewer, &mut more);
+    }
+    match &fewer[..] {
+        [] => plain_spelling(without_number(name)) == plain_spelling(without_number(other)),
+        [word] if is_joined_from(word, "", &more) => true,
+        _ => have_partners(&fewer, &more),
+    }
+}
+
+/// Returns the words of a name without their digits, and without a task such as `hw2`.
+fn compared_words(name: &str) -> Vec<String> {
+    let name = plain_spelling(without_number(name));
+    let is_task = |word: &str| word.ends_with(char::is_numeric) && is_label_word(word);
+    let words = words(&name).filter(|word| !is_task(word));
+    let letters = words.map(|word| word.replace(char::is_numeric, ""));
+    letters.filter(|word| !word.is_empty()).take(MAX_COMPARED_WORDS).collect()
+}
+
+/// Lists each word with all the other words.
+fn choices(words: &[String]) -> impl Iterator<Item = (&String, Vec<String>)> {
+    let others = |index: usize| [&words[..index], &words[index + 1..]].concat();
+    words.iter().enumerate().map(move |(index, word)| (word, others(index)))
+}
+
+/// Whether each word begins, or is begun by, a different one of the `candidates`.
+fn have_partners(words: &[String], candidates: &[String]) -> bool {
+    let [word, rest @ ..] = words else { return true };
+    choices(candidates).any(|(partner, others)| {
+        (word.starts_with(partner) || partner.starts_with(word)) && have_partners(rest, &others)
+    })
+}
+
+/// Whether `joined` is `beginning`, followed by some of the words or their initials.
+fn is_joined_from(joined: &str, beginning: &str, words: &[String]) -> bool {
+    joined == beginning
+        || choices(words).any(|(word, others)| {
+            [&word[..], &word[..word.ceil_char_boundary(1)]].into_iter().any(|part| {
+                let longer = plain_spelling(&format!("{beginning}{part}"));
+                joined.starts_with(&longer) && is_joined_from(joined, &longer, &others)
+            })
+        })
+}
+
+/// Returns a name in lower case and without accents. `ä` and `ae` both become `a`, and likewise for `o` and `u`.
+fn plain_spelling(name: &str) -> String {
+    let lower_case =
+        SPELLINGS.iter().fold(name.to_lowercase(), |name, (from, to)| name.replace(*from, to));
+    let mut plain = String::new();
+    for letter in lower_case.nfd().filter(|letter| !is_combining_mark(*letter)) {
+        if letter != 'e' || !plain.ends_with(['a', 'o', 'u']) {
+            plain.push(letter);
+        }
+    }
+    plain
 }

@@ -30,7 +30,7 @@ const PLATFORMS: [(Platform, Pattern); 7] = [
 const WORKSHEET_PREFIXES: [&str; 5] =
     ["Participant", "Teilnehmer/in", "Participante", "Partecipante", "Deelnemer"];
 
-/// The beginnings of the names of groups, in English and German.
+/// The beginnings of the names of groups in Canvas, in English and German.
 const GROUP_WORDS: [&str; 3] = ["group", "team", "gruppe"];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -50,16 +50,17 @@ pub(super) struct Student {
     /// The name of the student's row, which nobody else has.
     pub(super) label: String,
     pub(super) id: Option<String>,
-    /// Whether the name is that of a group, whose `id` is not a student's.
+    /// Whether the name shows that it is a group, whose `id` is not a student's. Moodle's names never do.
     pub(super) is_group: bool,
 }
 
 impl Student {
     pub(super) fn new(name: &str, id: &str) -> Self {
-        // Moodle writes `Group 1-Mia Stone` for a member of a group, with the member's own number.
-        let is_group = !name.contains('-')
-            && GROUP_WORDS.iter().any(|word| name.to_lowercase().starts_with(word));
-        Self { label: format!("{name} ({id})"), id: Some(id.to_owned()), is_group }
+        Self { label: format!("{name} ({id})"), id: Some(id.to_owned()), is_group: false }
+    }
+
+    fn without_id(label: &str) -> Self {
+        Self { label: label.to_owned(), id: None, is_group: false }
     }
 }
 
@@ -98,8 +99,10 @@ fn is_number(text: &str) -> bool {
 }
 
 fn moodle(name: &str, _folder: &str) -> Option<Student> {
-    let (student, id) = name.split_once("_assignsubmission_")?.0.rsplit_once('_')?;
-    Some(Student::new(student, id))
+    let (owner, _) = name.split_once("_assignsubmission_")?;
+    // The students who are in no group hand in as `Default group`.
+    let numbered = owner.rsplit_once('_').map(|(student, id)| Student::new(student, id));
+    Some(numbered.unwrap_or_else(|| Student::without_id(owner)))
 }
 
 fn brightspace(name: &str, _folder: &str) -> Option<Student> {
@@ -115,12 +118,8 @@ fn blackboard(name: &str, _folder: &str) -> Option<Student> {
     let (title_and_user, rest) = name.split_once("_attempt_")?;
     let time: Vec<&str> = rest.split(['_', '.']).next()?.split('-').collect();
     // A user name can have underscores too, so it keeps all but the title's first word.
-    let label = title_and_user.split_once('_')?.1.to_owned();
-    (time.len() == 6 && time.into_iter().all(is_number)).then_some(Student {
-        label,
-        id: None,
-        is_group: false,
-    })
+    let (_, user) = title_and_user.split_once('_')?;
+    (time.len() == 6 && time.into_iter().all(is_number)).then(|| Student::without_id(user))
 }
 
 fn ilias(name: &str, folder: &str) -> Option<Student> {
@@ -148,9 +147,10 @@ fn canvas_quiz(name: &str, _folder: &str) -> Option<Student> {
 
 fn canvas(name: &str, _folder: &str) -> Option<Student> {
     let file = CanvasFile::parse(Path::new(name))?;
-    let student = Student::new(&file.student, &file.id.to_string());
     // Canvas writes a student's name as one word.
-    Some(Student { is_group: student.is_group || file.student.contains('_'), ..student })
+    let is_group = file.student.contains('_')
+        || GROUP_WORDS.iter().any(|word| file.student.to_lowercase().starts_with(word));
+    Some(Student { is_group, ..Student::new(&file.student, &file.id.to_string()) })
 }
 
 fn canvas_words(name: &str) -> Vec<&str> {

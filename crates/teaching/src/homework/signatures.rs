@@ -11,7 +11,7 @@ use ringside_language::text;
 
 use super::Submission;
 use super::links::{assignment_name, is_homework_link};
-use super::names::{are_similar, is_comparable, names_person};
+use super::names::{fit, is_comparable, names_person, plain_words};
 use super::submission::Source;
 
 /// Returns the name in a signed link. The homework must follow the name, which shows that the name is whole.
@@ -38,9 +38,8 @@ fn is_unsigned_homework(link: &str) -> bool {
     is_homework_link(link) && link.contains(char::is_alphanumeric) && signature(link).is_none()
 }
 
-/// Splits the rows that hold several students, names the rows without a name, and marks what does not fit.
-pub(super) fn apply(mut rows: Vec<Submission>) -> Vec<Submission> {
-    mark_cut_links(&mut rows);
+/// Splits the rows that hold several students, and names the rows without a name.
+pub(super) fn name_rows(rows: Vec<Submission>) -> Vec<Submission> {
     let mut rows: Vec<Submission> = rows.into_iter().flat_map(split).collect();
     for (row, number) in rows.iter_mut().zip(1..) {
         if let Some(name) = row.links.iter().find_map(|link| signature(link))
@@ -55,9 +54,19 @@ pub(super) fn apply(mut rows: Vec<Submission>) -> Vec<Submission> {
             row.source = Source::Signature;
         }
     }
-    mark_shared_signatures(&mut rows);
-    rows.iter_mut().for_each(mark_other_name);
     rows
+}
+
+/// Marks the rows whose signatures are cut off, shared or somebody else's.
+pub(super) fn check(rows: &mut [Submission]) {
+    mark_cut_links(rows);
+    mark_shared_signatures(rows);
+    rows.iter_mut().for_each(mark_other_name);
+}
+
+/// Whether all links are signed with one name.
+pub(super) fn have_one_signer(links: &[String]) -> bool {
+    signers(links).len() == 1 && !links.iter().any(|link| is_unsigned_homework(link))
 }
 
 /// Whether a row has no name, or a generic one such as `submission (1)`.
@@ -76,7 +85,7 @@ fn split(mut row: Submission) -> Vec<Submission> {
     }
     let signer_of = |link: &String| signature(link).map(|name| name.to_lowercase());
     let mut names = row.links.iter().filter_map(signer_of);
-    let own_signer = names.find(|name| has_name && are_similar(name, &row.name));
+    let own_signer = names.find(|name| has_name && fit(name, &row.name));
     // A doubt about a link without a name stays with that link.
     let has_unsigned = row.links.iter().any(|link| is_unsigned_homework(link));
     let mut signed_rows: Vec<Submission> = Vec::new();
@@ -110,11 +119,12 @@ fn split(mut row: Submission) -> Vec<Submission> {
     signed_rows
 }
 
-/// Marks a row whose link is signed with another name than its own.
+/// Marks a row whose link is signed with another name than its own. Any member may sign for a group.
 fn mark_other_name(row: &mut Submission) {
     let mut signatures = row.links.iter().filter_map(|link| signature(link));
-    if is_comparable(&row.name)
-        && let Some(signer) = signatures.find(|signer| !are_similar(signer, &row.name))
+    if row.group.is_none()
+        && is_comparable(&row.name)
+        && let Some(signer) = signatures.find(|signer| !fit(signer, &row.name))
     {
         row.identity_doubt =
             Some(text!("the link of “{name}” is signed “{signer}”", name = row.name));
@@ -123,13 +133,13 @@ fn mark_other_name(row: &mut Submission) {
 
 /// Marks the rows whose links have one signature.
 fn mark_shared_signatures(rows: &mut [Submission]) {
-    let mut indices_by_signer: BTreeMap<String, Vec<usize>> = BTreeMap::new();
+    let mut indices_by_signer: BTreeMap<Vec<String>, BTreeSet<usize>> = BTreeMap::new();
     for (index, row) in rows.iter().enumerate() {
         for signer in signers(&row.links) {
-            indices_by_signer.entry(signer).or_default().push(index);
+            indices_by_signer.entry(plain_words(&signer)).or_default().insert(index);
         }
     }
-    for indices in indices_by_signer.into_values() {
+    for indices in indices_by_signer.into_values().map(Vec::from_iter) {
         let [first, second, ..] = indices[..] else { continue };
         for index in indices {
             let other = &rows[if index == first { second } else { first }];

@@ -33,10 +33,13 @@ pub struct Submission {
     pub(super) source: Source,
     /// Whether it is a row of a list with a header.
     pub(super) is_in_table: bool,
-    /// A doubt about its signature, its number or its encoding. No layout settles that, so only the grade has it as its `doubt`.
+    /// A doubt about its signature, number, account or encoding. No layout settles that, so only the grade has it as
+    /// its `doubt`.
     pub(super) identity_doubt: Option<String>,
     /// Whether an unread file may be a class list. The row may then be several students, so it gets no points.
     pub(super) has_unread_list: bool,
+    /// Whether it is only a guess that all its links are one student's.
+    pub(super) may_be_several: bool,
     /// The number of links in the student's files, including equal ones.
     pub(super) link_count: usize,
 }
@@ -101,10 +104,10 @@ impl Submission {
     }
 
     /// Adds the links of a text that the teacher has copied from the student's unread files.
-    pub fn add_pasted(&mut self, name: &str, text: &str) {
+    pub(super) fn add_pasted(&mut self, text: &Item) {
         self.unread.clear();
         self.has_unread_list = false;
-        self.merge(Self::of_item(&Item::pasted(name, text.as_bytes())));
+        self.merge(Self::of_item(text));
     }
 
     pub(super) fn merge(&mut self, other: Self) {
@@ -115,6 +118,7 @@ impl Submission {
         self.identity_doubt = self.identity_doubt.take().or(other.identity_doubt);
         self.unread.extend(other.unread);
         self.has_unread_list |= other.has_unread_list;
+        self.may_be_several |= other.may_be_several;
         self.texts.extend(other.texts);
         self.link_count += other.link_count;
         self.files.extend(other.files);

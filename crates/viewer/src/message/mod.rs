@@ -27,7 +27,7 @@ pub use runs::{
 pub use settings::{Control, SettingsMessage};
 pub(crate) use steps::StepAction;
 pub use steps::Steps;
-pub use teach::{ChosenFile, TeachMessage};
+pub use teach::{Addition, ChosenFile, TeachMessage};
 pub use views::ViewMessage;
 pub(crate) use waiting::Need;
 
@@ -396,6 +396,8 @@ pub enum TimeMessage {
 pub enum BrowserMessage {
     /// The user has moved the pointer or pressed a key for the first time.
     FirstInput,
+    /// The app has been open for a while, perhaps untouched in a background tab.
+    Settled,
     /// A timer has expired.
     Timer(Timer),
     /// A chunk of the app's code could not be downloaded.

@@ -32,10 +32,27 @@ pub enum TeachMessage {
     SetHomework(String),
     /// Says what one student is.
     SetLayout(Layout),
+    /// Keeps the guess of what one student is, so that the rows in doubt are saved without points.
+    KeepGuess,
+    /// Says whether the homework was done in groups.
+    SetGroupWork(bool),
+    /// Removes something that was added.
+    Remove(Addition),
     /// Stops the grading, or continues it.
     SetStopped(bool),
     /// Reports that the grades were saved as a file.
     Saved,
     /// Forgets the class.
     Clear,
+}
+
+/// Something that the teacher has added to a class.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Addition {
+    /// The file, folder or pasted list with this index.
+    Item(usize),
+    /// The file with this path, in the folder with this index.
+    FileInFolder(usize, String),
+    /// The link with this index among those that were pasted into single rows.
+    PastedLink(usize),
 }

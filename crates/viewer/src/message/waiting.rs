@@ -167,6 +167,7 @@ impl BrowserMessage {
             // A run that is on its way to a moment would not be stored.
             Self::Reload => Need::Moment,
             Self::FirstInput
+            | Self::Settled
             | Self::Timer(_)
             | Self::ChunkMissing(_)
             | Self::RetryChunks

@@ -20,6 +20,8 @@ impl Session {
     pub(super) fn handle_browser(&mut self, message: BrowserMessage) {
         match message {
             BrowserMessage::FirstInput => self.has_user_interacted = true,
+            // A later release removes this build's files. Without this code, the reload that it needs would lose the run.
+            BrowserMessage::Settled => self.load_chunk(Chunk::Url),
             BrowserMessage::Timer(timer) => {
                 self.running_timers[timer as usize] = false;
                 match timer {
@@ -56,7 +58,7 @@ impl Session {
             }
             BrowserMessage::NotStored(key) => self.report_not_stored(key),
             BrowserMessage::StoragePersistent(is_persistent) => {
-                self.environment.is_storage_persistent = is_persistent;
+                self.environment.is_storage_persistent = Some(is_persistent);
             }
             BrowserMessage::UrlRefused => self.url_state.mark_outdated(),
             BrowserMessage::SmallWindow(is_small) => self.environment.is_window_small = is_small,

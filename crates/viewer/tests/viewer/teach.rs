@@ -228,3 +228,56 @@ fn her_own_lesson_opens_and_is_then_checked() {
         }
     }
 }
+
+#[test]
+fn a_pasted_link_is_checked_like_any_other_and_can_be_removed() {
+    let [right, _] = links(&lesson("replicas"));
+    let signed = right.replacen('?', "?student=Anna%20Weber&", 1);
+    let mut tab = Browser::default().open("?teach=grade");
+    let list = format!("Name,Link\nAnna Weber,{signed}\nCarla Diaz,");
+    add(&mut tab, "class.csv", &list);
+    add(&mut tab, "class.csv", &list);
+    assert_eq!(class(&mut tab).notes, ["added again, and counted once: class.csv"]);
+    tab.send(TeachMessage::Paste(Some(1), signed));
+    assert_says(class(&mut tab).caption.headline, "Of 2 students, 0 pass, 0 fail, and 2 need");
+    let additions = class(&mut tab).additions;
+    assert_eq!(additions[1].0, "pasted text 1 (Carla Diaz)");
+    tab.send(TeachMessage::Remove(additions[1].1.clone()));
+    assert_eq!(results(&mut tab), ["Carla Diaz: no link", "Anna Weber: pass"]);
+    tab.send(TeachMessage::Remove(additions[0].1.clone()));
+    assert_eq!((class(&mut tab).contents, tab.model().has_unsaved_work()), (None, false));
+}
+
+#[test]
+fn grades_are_saved_only_after_the_questions_that_decide_points_and_numbers() {
+    let [right, wrong] = links(&lesson("replicas"));
+    let answer = |tab: &mut Tab, index: usize| {
+        let shown = class(tab);
+        assert_eq!(shown.csv, None);
+        tab.send(shown.question.expect("a question").answers.remove(index).1);
+        class(tab).csv.expect("a table")
+    };
+    for (index, row) in [(2, "\nTom,fail,"), (3, ",,,,https://")] {
+        let mut tab = Browser::default().open("?teach=grade");
+        add(&mut tab, "Al Kim.txt", &right);
+        add(&mut tab, "monday.txt", &format!("Mia: {right}\nTom: {wrong}"));
+        assert_says(answer(&mut tab, index), row);
+    }
+    let mut tab = Browser::default().open("?teach=grade");
+    add(&mut tab, "Red Pandas_14_assignsubmission_file/a.txt", &right);
+    assert_says(answer(&mut tab, 1), ",14\n");
+    add(&mut tab, "Blue Owls_15_assignsubmission_file/a.txt", &right);
+    assert_says(class(&mut tab).csv.expect("no second question"), ",15\n");
+}
+
+#[test]
+fn a_new_class_starts_without_the_puzzles_of_the_last() {
+    let mut tab = Browser::default().open("?teach=grade");
+    tab.send(TeachMessage::SetLevels("1-3".into()));
+    tab.send(TeachMessage::Clear);
+    tab.send(TeachMessage::Paste(
+        None,
+        format!("Mia {PAGE}#?puzzle=solved~1~old-news.s0c.s1a~fc8a61c7"),
+    ));
+    assert_says(class(&mut tab).question.expect("a question").text, "Which homework");
+}

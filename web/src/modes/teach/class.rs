@@ -3,28 +3,36 @@
 use ringside_language::{text, translated};
 use ringside_teaching::homework::{Layout, PUZZLES};
 use ringside_viewer::modes::teach::{Catalogue, ClassFrame, GradeRow, TeachMessage};
+use ringside_viewer::state::notice::Notice;
 use yew::prelude::*;
 
-use super::intake::{FileButtons, Paste};
+use super::intake::{Additions, FileButtons, Paste};
 use super::{button, levels_field, table};
 use crate::browser::{files, url};
 use crate::runtime::Runtime;
-use crate::widgets::{Choice, Select, manual_link};
+use crate::widgets::{Choice, Select, focus, manual_link, named_switch};
+
+/// The element id of the question about the whole class.
+const QUESTION: &str = "teach-question";
 
 pub(super) fn class(runtime: &Runtime, catalogue: &Catalogue, class: &ClassFrame) -> Html {
-    let save = class.csv.clone().map(|csv| {
+    let on_save = {
         let name = format!("grades-{}.csv", class.homework);
-        let runtime = runtime.clone();
-        button(
-            "primary",
-            text!("Save as CSV"),
-            Callback::from(move |_| {
-                if files::save_text(&name, "text/csv", &csv) {
-                    runtime.send(TeachMessage::Saved);
-                }
-            }),
-        )
-    });
+        let csv = class.csv.clone();
+        runtime.callback(move |runtime| match &csv {
+            Some(csv) if files::save_text(&name, "text/csv", csv) => {
+                runtime.send(TeachMessage::Saved);
+            }
+            Some(_) => {}
+            None => {
+                runtime.send(Notice::refused(text!(
+                    "Answer the question first, and then save the grades."
+                )));
+                focus(gloo::utils::document().get_element_by_id(QUESTION));
+            }
+        })
+    };
+    let is_graded = !class.rows.is_empty() && class.progress.is_none();
     let stop_label = if class.is_stopped { text!("Continue") } else { text!("Stop") };
     let rows = class.rows.iter().map(|row| html! { <Student key={row.index} row={row.clone()} /> });
     html! {
@@ -37,10 +45,14 @@ pub(super) fn class(runtime: &Runtime, catalogue: &Catalogue, class: &ClassFrame
             <div class="card teach-row teach-intake">
                 if let Some(contents) = &class.contents {
                     <p>{ contents }</p>{ layout_choice(runtime, class) }
+                    if let Some(is_on) = class.is_group_work {
+                        { named_switch(text!("Group work"), is_on, runtime.send_callback(TeachMessage::SetGroupWork(!is_on))) }
+                    }
                 } else {
                     <p>{ text!("Drop the ZIP file of Moodle or Canvas here, a folder, or a class list. For your own lesson, add its file too.") }</p>
                 }
                 <FileButtons /><Paste student={None::<usize>} />
+                if !class.additions.is_empty() { <Additions additions={class.additions.clone()} /> }
             </div>
             <p class="is-failed" role="alert">{ class.refusal.clone() }</p>
             <div class="teach-row">
@@ -52,10 +64,10 @@ pub(super) fn class(runtime: &Runtime, catalogue: &Catalogue, class: &ClassFrame
                     { button("", stop_label, runtime.send_callback(TeachMessage::SetStopped(!class.is_stopped))) }
                 }
                 if class.contents.is_some() { { button("link", text!("Forget this class"), runtime.callback(forget_class)) } }
-                { save }
+                if is_graded { { button("primary", text!("Save as CSV"), on_save) } }
             </div>
             if let Some(question) = &class.question {
-                <div class="card teach-row" role="group" aria-label={question.text}>
+                <div id={QUESTION} tabindex="-1" class="card teach-row" role="group" aria-label={question.text}>
                     <p class="is-doubtful">{ question.text }</p>
                     { for question.answers.iter().map(|(label, message)| button("", label, runtime.send_callback(message.clone()))) }
                 </div>
@@ -146,6 +158,7 @@ fn Student(StudentProps { row }: &StudentProps) -> Html {
                 if row.passes.is_none() || row.unread.is_some() { <Paste student={Some(row.index)} /> }
                 if let Some(name) = &row.signed { <p>{ text!("The link is signed “{name}”.") }</p> }
                 if let Some(doubt) = &row.doubt { <p class="is-doubtful">{ "? " }{ doubt }</p> }
+                if row.awaits_layout { <p class="is-doubtful">{ text!("Its links have different results, so it has no points yet.") }</p> }
                 if !row.text.is_empty() {
                     <details><summary>{ text!("What was handed in") }</summary><p dir="auto">{ &row.text }</p></details>
                 }

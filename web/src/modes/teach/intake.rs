@@ -1,13 +1,14 @@
-//! The ways to bring the work of a class: choosing, dropping and pasting.
+//! The ways to bring the work of a class: choosing, dropping and pasting, and the way to remove it again.
 
 use std::path::Path;
+use std::rc::Rc;
 
 use gloo::events::EventListener;
 use ringside_language::text;
 use ringside_teaching::homework::{
     ArchiveError, MAX_FILE_BYTES, MAX_FILES, MAX_UNPACKED_BYTES, is_archive, is_ignored,
 };
-use ringside_viewer::modes::teach::TeachMessage;
+use ringside_viewer::modes::teach::{Addition, TeachMessage};
 use ringside_viewer::runs::files::ReadFileError;
 use ringside_viewer::state::notice::Notice;
 use wasm_bindgen::JsCast;
@@ -138,6 +139,44 @@ pub(super) fn Paste(&PasteProps { student }: &PasteProps) -> Html {
                     { button("primary", text!("Grade" in "button"), submit) }
                 </div>
             }
+        </>
+    }
+}
+
+#[derive(PartialEq, Properties)]
+pub(super) struct AdditionsProps {
+    pub(super) additions: Rc<[(String, Addition)]>,
+}
+
+/// A button that opens the list of everything that was added, from which each entry can be removed.
+#[component]
+pub(super) fn Additions(AdditionsProps { additions }: &AdditionsProps) -> Html {
+    let runtime = use_runtime();
+    let is_open = use_state(|| false);
+    let entry = |(label, addition): &(String, Addition)| {
+        let class = matches!(addition, Addition::FileInFolder(..)).then_some("is-inner");
+        let remove = runtime.send_callback(TeachMessage::Remove(addition.clone()));
+        // The second click of a double click would remove the entry that has moved up.
+        let onclick = move |event: MouseEvent| {
+            if event.detail() <= 1 {
+                remove.emit(event);
+            }
+        };
+        html! {
+            <li {class}>
+                <bdi>{ label }</bdi>{ " " }
+                <button type="button" class="link" aria-label={text!("Remove {name}", name = label)} {onclick}>{ text!("Remove") }</button>
+            </li>
+        }
+    };
+    let toggle = {
+        let is_open = is_open.clone();
+        move |_| is_open.set(!*is_open)
+    };
+    html! {
+        <>
+            <button type="button" aria-expanded={is_open.to_string()} onclick={toggle}>{ text!("Remove files") }</button>
+            if *is_open { <ul class="teach-additions teach-text">{ for additions.iter().map(entry) }</ul> }
         </>
     }
 }

@@ -190,7 +190,7 @@ impl OpenLecture {
     pub(super) fn needs_file(&self, session: &Session) -> bool {
         let environment = &session.environment;
         let is_safe = match self.keeping(session) {
-            Keeping::Kept => environment.is_storage_persistent,
+            Keeping::Kept => environment.is_storage_persistent == Some(true),
             Keeping::Refused => false,
             Keeping::Changed | Keeping::Deleted => true,
         };

@@ -9,7 +9,7 @@ use ringside_language::{count, text};
 use ringside_sorted::sort_by_key;
 use ringside_teaching::homework::{Grade, Layout, SubmissionError, assignment_name, most_missed};
 
-use super::{Catalogue, TeachMessage, sentence};
+use super::{Addition, Catalogue, TeachMessage, sentence};
 use crate::state::view_params::ViewParams;
 
 /// The most links of one student that can be watched.
@@ -47,6 +47,10 @@ pub struct ClassFrame {
     pub homework: String,
     /// What was added, once there is anything.
     pub contents: Option<String>,
+    /// Everything that can be removed again, with its label.
+    pub additions: Rc<[(String, Addition)]>,
+    /// Whether the homework was done in groups, once the teacher has said so.
+    pub is_group_work: Option<bool>,
     /// What one student is.
     pub layout: Layout,
     /// The label of each of [`Layout::ALL`], with its number of students.
@@ -63,7 +67,8 @@ pub struct ClassFrame {
     pub rows: Vec<GradeRow>,
     /// What was skipped, merged or guessed.
     pub notes: Vec<String>,
-    /// The table of `ringside grade --csv`, once it is complete. Its byte order mark tells Excel the encoding.
+    /// The table of `ringside grade --csv`, once it is complete and no required question is open. Its byte order mark
+    /// tells Excel the encoding.
     pub csv: Option<String>,
     /// What only the teacher can know.
     pub question: Option<Question>,
@@ -76,6 +81,8 @@ pub struct Question {
     pub text: &'static str,
     /// The label and the message of each answer.
     pub answers: Vec<(String, TeachMessage)>,
+    /// Whether the grades cannot be saved without an answer.
+    pub is_required: bool,
 }
 
 /// One student.
@@ -101,6 +108,8 @@ pub struct GradeRow {
     pub text: String,
     /// How the student's file was read, if it can be read in another way.
     pub doubt: Option<String>,
+    /// Whether the row gets no points until the teacher has said what one student is.
+    pub awaits_layout: bool,
     /// The student's files.
     pub files: String,
     /// The fragments of the student's links, the best first. They open in this app, whatever host the links name.
@@ -145,6 +154,7 @@ pub(super) fn rows(grades: &[Grade], homework: &str, catalogue: &Catalogue) -> V
             unread: grade.describe_unread().as_deref().map(sentence),
             text: student.texts.join("\n").trim().to_owned(),
             doubt: student.doubt.clone(),
+            awaits_layout: grade.awaits_layout,
             files: first_few(&student.files, 10),
             fragments: grade
                 .link

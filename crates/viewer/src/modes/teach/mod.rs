@@ -4,7 +4,7 @@ mod class;
 mod frame;
 mod intake;
 
-pub use crate::message::{ChosenFile, TeachMessage};
+pub use crate::message::{Addition, ChosenFile, TeachMessage};
 pub use frame::{ClassFrame, Copying, GradeRow, Question, TeachFrame, TeachPage};
 
 use std::rc::Rc;
@@ -160,11 +160,17 @@ impl Feature for Teach {
                     session.post(RunMessage::OpenPuzzle(puzzle_address::GRADE.to_owned()));
                 }
             }
-            TeachMessage::Paste(student, text) => self.class.paste(student, text),
+            TeachMessage::Paste(student, text) => self.class.paste(student, &text),
             TeachMessage::SetHomework(name) => self.class.set_homework(name),
             TeachMessage::SetLayout(layout) => self.class.set_layout(layout),
+            TeachMessage::KeepGuess => self.class.keeps_guess = true,
+            TeachMessage::SetGroupWork(is_group_work) => self.class.set_group_work(is_group_work),
+            TeachMessage::Remove(addition) => self.class.remove(addition),
             TeachMessage::SetStopped(is_stopped) => self.class.is_stopped = is_stopped,
-            TeachMessage::Clear => self.class = ClassGrading::default(),
+            TeachMessage::Clear => {
+                self.class = ClassGrading::default();
+                self.catalogue.levels.clear();
+            }
         }
     }
 
