@@ -9,6 +9,8 @@
 //! | `e4-5` | the student had 4 of the 5 questions of an earlier edition right |
 //! | `rnine` | the student has answered the question `nine` correctly |
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
 use super::unit_names;
@@ -53,8 +55,12 @@ pub struct QuizScore {
 pub struct CourseProgress {
     /// The name of the unit that the student has worked on last.
     pub last_unit: String,
-    /// The student's moves so far, if that unit is an unsolved puzzle, in the form of a [`Solution`](crate::puzzle::Solution).
-    pub moves: String,
+    /// The student's moves and hints in each unsolved puzzle, in the form of a [`Solution`](crate::puzzle::Solution).
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub attempts: BTreeMap<String, String>,
+    /// The attempt at the last unit, in progress that was stored without `attempts`.
+    #[serde(skip_serializing)]
+    moves: String,
     lessons: Vec<LessonRecord>,
 }
 
@@ -180,6 +186,11 @@ impl CourseProgress {
     pub fn decode(text: &str) -> Self {
         let mut progress: Self = serde_json::from_str(text).unwrap_or_default();
         progress.lessons.iter_mut().for_each(LessonRecord::upgrade);
+        if !progress.moves.is_empty() {
+            progress
+                .attempts
+                .insert(progress.last_unit.clone(), std::mem::take(&mut progress.moves));
+        }
         progress
     }
 
@@ -214,7 +225,6 @@ impl CourseProgress {
     /// Returns the record of a lesson for a change, and makes that lesson the last unit.
     pub fn work_on(&mut self, name: &str) -> &mut LessonRecord {
         name.clone_into(&mut self.last_unit);
-        self.moves.clear();
         self.record_mut(name)
     }
 

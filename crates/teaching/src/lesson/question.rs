@@ -59,6 +59,9 @@ pub struct Choice {
     /// The text that takes the place of the question's line. The choice's condition is then about its own run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub line: Option<String>,
+    /// The key that the picture shows after this choice's line, if it is wrong.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub key: Option<String>,
     /// The condition on the run under which the choice is right.
     pub when: Condition,
     /// The built-in scenario that refutes a wrong choice, or `None` if the question's own run refutes it.

@@ -117,6 +117,12 @@ impl LessonRun {
             run.example[number as usize - 1].clone_from(line);
             // Later lines may make no sense after this choice.
             run.steps.truncate(question.step_index() + 2);
+            for step in run.steps.iter_mut().skip(question.step_index() + 1) {
+                // The step's highlight is that of the right choice.
+                step.look.spot.clear();
+                step.look.nodes.clear();
+                step.look.key = choice.key.clone().or_else(|| step.look.key.take());
+            }
             run.example
                 .truncate(run.steps.last().and_then(|step| step.line).unwrap_or(number) as usize);
         }

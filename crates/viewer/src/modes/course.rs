@@ -3,6 +3,7 @@
 use ringside_language::text;
 use ringside_teaching::course::{CourseProgress, Unit};
 
+use crate::effect::Effect;
 use crate::message::{LessonMessage, Message, RunMessage};
 use crate::session::Session;
 use crate::state::puzzle_address;
@@ -27,6 +28,14 @@ pub(super) fn change_course_progress(
     change(&mut progress);
     if progress != before && !session.is_lecture_on_stage() {
         session.save_in_browser(StorageKey::Course, &progress.encode());
+    }
+}
+
+/// Asks the browser not to delete the stored solutions by itself. It may ask the student, so a tab does that only once.
+pub(super) fn protect_solutions(session: &mut Session) {
+    if session.environment.is_storage_persistent.is_none() && !session.is_lecture_on_stage() {
+        session.environment.is_storage_persistent = Some(false);
+        session.emit(Effect::PersistStorage);
     }
 }
 

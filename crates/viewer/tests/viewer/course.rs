@@ -302,3 +302,20 @@ fn the_course_leads_straight_to_a_challenge() {
     tab.send(course.chapters[0].cards[1].challenge.as_ref().unwrap().message.clone().unwrap());
     assert_eq!((section(&tab), &*lesson(&tab).position.name), (Section::Challenge, "keys"));
 }
+
+#[test]
+fn a_wrong_answer_shows_its_own_key_and_does_not_highlight_the_right_one() {
+    for (name, question_count, key) in [("stale", 2, "price"), ("keys", 2, "author")] {
+        let mut tab = Tab::first_visit();
+        tab.send(LessonMessage::Open(name.to_owned()));
+        for _ in 1..question_count {
+            answer(&mut tab, true);
+        }
+        go_to_question(&mut tab);
+        tab.send(LessonMessage::Tap(if name == "keys" { 2 } else { 1 }));
+        tab.wait_until(|model| stage(model) == Some(QuestionStage::Explain));
+        assert!(lesson(&tab).wrong_choice.is_some(), "{name}");
+        let selection = &tab.model().selection;
+        assert_eq!((&*selection.key, selection.emphasis.highlighted.len()), (key, 0));
+    }
+}

@@ -8,12 +8,13 @@ use ringside_teaching::homework::{
 };
 use ringside_teaching::lesson::{INCIDENTS, LESSONS, Lesson, built_in, handout};
 use ringside_test_size::one_in;
-use ringside_viewer::Message;
 use ringside_viewer::modes::lesson::{IncidentMessage, LessonMessage};
 use ringside_viewer::modes::puzzle::PuzzleMessage;
 use ringside_viewer::modes::teach::TeachMessage;
 use ringside_viewer::runs::navigation::RunMessage;
 use ringside_viewer::runs::url::UrlMessage;
+use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::{Effect, Message};
 
 use crate::course::learn;
 use crate::harness::{Browser, PAGE, Tab, assert_says};
@@ -52,8 +53,7 @@ fn hand_in(tab: &mut Tab, lesson: &Lesson) -> String {
     copy(tab, RunMessage::HandIn)
 }
 
-/// Solves a challenge, and returns the links of its buttons, before and after the check.
-fn solve(tab: &mut Tab, lesson: &Lesson) -> Vec<String> {
+fn make_moves(tab: &mut Tab, lesson: &Lesson) {
     for event in &lesson.challenge.as_ref().expect("a challenge").solution {
         let at = Instant::ZERO + event.at;
         // Under traffic, time stops whenever a goal is reached.
@@ -65,11 +65,19 @@ fn solve(tab: &mut Tab, lesson: &Lesson) -> Vec<String> {
         }
         tab.send(event.command.clone());
     }
-    let mut share = Message::from(UrlMessage::Share);
     if let Some((_, diagnosis)) = lesson.incident() {
         tab.send(LessonMessage::Incident(IncidentMessage::Diagnose(diagnosis.right_guess())));
-        share = RunMessage::CopyLink.into();
     }
+}
+
+/// Solves a challenge, and returns the links of its buttons, before and after the check.
+fn solve(tab: &mut Tab, lesson: &Lesson) -> Vec<String> {
+    make_moves(tab, lesson);
+    let share: Message = if lesson.incident().is_some() {
+        RunMessage::CopyLink.into()
+    } else {
+        UrlMessage::Share.into()
+    };
     vec![copy(tab, share.clone()), hand_in(tab, lesson), copy(tab, share)]
 }
 
@@ -192,4 +200,43 @@ fn the_name_outlasts_a_classmates_link_but_not_a_reset() {
     tab.send(PuzzleMessage::ResetProgress);
     tab.reload();
     assert_eq!(tab.model().own_name, "");
+}
+
+#[test]
+fn a_solution_that_is_played_to_its_end_counts_after_a_reload_without_a_check() {
+    for name in ["replicas", "checkout-errors"] {
+        let lesson = built_in(name).expect("built in").expect("valid");
+        let address =
+            format!("{}&speed=1", lesson.homework().expect("a task").fragment.trim_prefix('#'));
+        let teachers_link = Browser::with_fixed_speed().open(&address).share();
+        for start in [address, teachers_link] {
+            let mut tab = Browser::with_fixed_speed().open(&start);
+            tab.wait_ms(100);
+            make_moves(&mut tab, &lesson);
+            let end = Instant::ZERO + lesson.challenge.as_ref().expect("a challenge").ends_at;
+            for _ in 0..100 {
+                // An incident's time passes in turns, and a challenge's stops at each goal.
+                if lesson.incident().is_some() {
+                    tab.send(LessonMessage::Next);
+                } else if tab.now() < end {
+                    tab.play_until(|model| !model.playing);
+                }
+            }
+            assert_eq!(tab.now(), end, "{name}");
+            tab.reload();
+            tab.wait_until(|model| {
+                model.snapshot.lesson.as_ref().is_some_and(|frame| frame.grade.is_some())
+            });
+            assert!(tab.effects.contains(&Effect::PersistStorage), "{name}");
+            assert_eq!(kept_links(&mut tab).len(), 1, "{name} from {start}");
+        }
+    }
+}
+
+#[test]
+fn a_check_closes_the_panel_that_would_hide_its_verdict() {
+    let mut tab = crate::lessons::challenge("replicas");
+    tab.open_panel(SidePanel::Log);
+    tab.send(LessonMessage::Next);
+    assert_eq!(tab.model().shown_panel(), None);
 }

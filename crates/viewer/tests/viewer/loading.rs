@@ -33,6 +33,13 @@ fn the_first_minute_loads_no_panel_no_view_and_no_worker() {
 }
 
 #[test]
+fn an_untouched_tab_loads_the_code_that_stores_its_run() {
+    let mut tab = Tab::first_visit();
+    tab.deliver(BrowserMessage::Settled);
+    assert_eq!(loaded(&tab), [Chunk::Url]);
+}
+
+#[test]
 fn a_message_waits_for_its_chunk() {
     let mut tab = Tab::quiet();
     tab.browser.has_slow_network = true;

@@ -3,11 +3,15 @@
 use std::assert_matches;
 
 use ringside_lab::model_checking::{Question, RunStep};
+use ringside_teaching::course::CourseProgress;
 use ringside_teaching::course::Unit;
+use ringside_teaching::puzzle::Solution;
 use ringside_teaching::puzzle::{Design, LEVELS, Level, PuzzleProgress, Task};
+use ringside_viewer::Effect;
 use ringside_viewer::drawing::scene::{Rect, Size};
 use ringside_viewer::guide::StoryState;
 use ringside_viewer::modes::example::ExampleMessage;
+use ringside_viewer::modes::lesson::LessonMessage;
 use ringside_viewer::modes::puzzle::picture::BoardLayout;
 use ringside_viewer::modes::puzzle::{Action, PuzzleFrame, PuzzleMessage, Table, Tap};
 use ringside_viewer::runs::navigation::RunMessage;
@@ -412,4 +416,33 @@ fn the_largest_puzzles_have_room_for_all_their_messages() {
         }
         tap_at_random(&mut tab, &mut random, 15);
     }
+}
+
+#[test]
+fn every_puzzle_keeps_its_moves_and_hints_while_the_student_does_something_else() {
+    let mut tab = open("amnesia");
+    tab.send(PuzzleMessage::Hint);
+    tab.send(start(0, 0));
+    tab.enter("?puzzle=old-news");
+    tab.send(start(0, 0));
+    tab.send(LessonMessage::Open("stale".to_owned()));
+    crate::lessons::go_to_question(&mut tab);
+    tab.reload();
+    tab.enter("?puzzle=amnesia");
+    assert_eq!(status(&tab), "1 move");
+    let attempts = CourseProgress::decode(&tab.browser.storage["ringside.course"]).attempts;
+    assert_eq!(attempts.len(), 2);
+    assert!(Solution(attempts["amnesia"].clone()).has_hint());
+    assert!(!tab.effects.contains(&Effect::PersistStorage));
+    follow_hints(&mut tab);
+    assert!(tab.effects.contains(&Effect::PersistStorage));
+}
+
+#[test]
+fn the_moves_that_an_earlier_release_has_stored_go_on() {
+    let mut browser = Browser::default();
+    browser
+        .storage
+        .insert("ringside.course", r#"{"last_unit":"old-news","moves":"s0c"}"#.to_owned());
+    assert_eq!(status(&browser.open("?puzzle=old-news")), "1 move");
 }

@@ -13,9 +13,10 @@ use super::{AfterGrading, ChallengeError, ENTRIES_PER_DEADLINE_CHECK, Lessons};
 use crate::environment::Deadline;
 use crate::guide::Guide;
 use crate::message::FormMessage;
-use crate::modes::course::change_course_progress;
+use crate::modes::course::{change_course_progress, protect_solutions};
 use crate::runs::navigation::sharing::{hand_in_run, shared_fragment};
 use crate::session::{Playback, Session};
+use crate::state::history::Origin;
 use crate::state::lesson::{LessonPosition, Section};
 use crate::state::view::ViewKind;
 
@@ -103,12 +104,21 @@ impl Lessons {
             enforce_challenge(&mut session.guide, &session.run.scenario, challenge);
             restore_challenge_look(session, challenge);
         }
+        // A student may begin at a teacher's link. Once they act, the run is their own, also after a reload.
+        if session.run.has_actions && session.run.origin == Origin::Link {
+            session.run.origin = Origin::Own;
+            session.url_state.entry.origin = Origin::Own;
+            session.tag_history_entry();
+        }
         if !session.is_seeking() && !session.is_replaying() {
             self.goals.follow(challenge, session.lab());
             let is_secret =
                 session.guide.lesson().is_some_and(|position| position.hides_cause(challenge));
             if !self.has_arrived && session.is_time_up() && !is_secret && self.grader.is_none() {
-                self.begin_grading(session, AfterGrading::Watch);
+                let is_from_link = session.run.origin == Origin::Link;
+                let after_grading =
+                    if is_from_link { AfterGrading::Watch } else { AfterGrading::ShowGrade };
+                self.begin_grading(session, after_grading);
             }
             self.has_arrived = true;
         }
@@ -134,6 +144,8 @@ impl Lessons {
             return;
         }
         session.dismiss_action_notice();
+        // A panel would cover the verdict.
+        session.show_panel(None);
         if after_grading == AfterGrading::ShowGradeAndCopyLink {
             // Safari allows a copy only within the click.
             hand_in_run(session);
@@ -171,6 +183,7 @@ impl Lessons {
                         _ => record.is_challenge_solved = true,
                     }
                 });
+                protect_solutions(session);
             }
             self.grade = Some(Rc::new(Ok(grading)));
         }

@@ -178,7 +178,8 @@ fn card(
         is_done: progress.is_done(unit.name, solutions),
         message: watch.clone().filter(|_| is_from_link).map_or_else(|| open_unit(unit), Into::into),
         is_puzzle: unit.level.is_some(),
-        summary: (record.is_finished && !unit.is_incident())
+        // A summary has the reader's own score.
+        summary: (record.is_finished && !unit.is_incident() && !is_from_link)
             .then(|| {
                 Action::new(
                     text!("Summary" in "of a lesson"),

@@ -32,7 +32,7 @@ use ringside_teaching::puzzle::{
 };
 
 use super::course::open_unit;
-use super::course::{change_course_progress, course_progress};
+use super::course::{change_course_progress, course_progress, protect_solutions};
 use crate::effect::Timer;
 use crate::environment::Deadline;
 use crate::message::{ExampleMessage, LessonMessage, Message, RunMessage};
@@ -130,6 +130,25 @@ impl Screen {
         }
     }
 
+    /// Returns the moves and the use of a hint in an unsolved level, unless there are none.
+    fn attempt(&self) -> Option<Solution> {
+        let attempt = match self {
+            _ if self.solution().is_some() => return None,
+            Self::Game(game) => game.moves_so_far(),
+            Self::ModelCheck(check) => Solution(String::new()).with_hint(check.has_taken_hint),
+            Self::Closed | Self::List(_) => return None,
+        };
+        (!attempt.0.is_empty()).then_some(attempt)
+    }
+
+    fn resume(&mut self, attempt: &Solution) {
+        match self {
+            Self::Game(game) if !game.is_solved() => game.resume(attempt),
+            Self::ModelCheck(check) => check.has_taken_hint |= attempt.has_hint(),
+            _ => {}
+        }
+    }
+
     fn level(&self) -> Option<&'static Level> {
         match self {
             Self::Game(game) => game.level,
@@ -158,6 +177,9 @@ impl Puzzles {
         if progress != self.progress.1 && !session.is_lecture_on_stage() {
             self.progress = (progress.encode(), progress);
             session.save_in_browser(StorageKey::Puzzles, &self.progress.0);
+            if self.progress.1 != PuzzleProgress::default() {
+                protect_solutions(session);
+            }
         }
     }
 
@@ -177,12 +199,10 @@ impl Puzzles {
                 Some(name) if parked.level().is_some_and(|level| level.name == name) => parked,
                 Some(address) => Screen::open(session, address),
             };
-            let progress = course_progress(session);
-            if let Screen::Game(game) = &mut self.screen
-                && address.as_ref() == Some(&progress.last_unit)
-                && !game.is_solved()
+            if let Some(level) = self.screen.level()
+                && let Some(attempt) = course_progress(session).attempts.remove(level.name)
             {
-                game.resume(&Solution(progress.moves));
+                self.screen.resume(&Solution(attempt));
             }
             self.address = address;
             self.work(session, &session.deadline(FIRST_SLICE_MS));
@@ -291,9 +311,9 @@ impl Puzzles {
         let Some(level) = self.screen.level() else { return };
         change_course_progress(session, |progress| {
             level.name.clone_into(&mut progress.last_unit);
-            progress.moves = match &self.screen {
-                Screen::Game(game) if !game.is_solved() => game.moves_so_far().0,
-                _ => String::new(),
+            match self.screen.attempt() {
+                Some(attempt) => progress.attempts.insert(level.name.to_owned(), attempt.0),
+                None => progress.attempts.remove(level.name),
             };
         });
         if let Some(solution) = self.screen.solution() {

@@ -35,7 +35,7 @@ pub(super) struct ModelCheck {
     news: Option<String>,
     /// Whether the moves follow each other by themselves.
     pub(super) is_playing: bool,
-    has_taken_hint: bool,
+    pub(super) has_taken_hint: bool,
 }
 
 impl ModelCheck {

@@ -137,7 +137,7 @@ impl Tab {
 
     /// Sends a message as a click does. A click is an input, after which the app loads more.
     pub(crate) fn send(&mut self, message: impl Into<Message>) {
-        if !self.effects.contains(&Effect::LoadChunk(Chunk::Url)) {
+        if !self.effects.contains(&Effect::LoadChunk(Chunk::Overlays)) {
             self.deliver(BrowserMessage::FirstInput);
         }
         self.deliver(message);
