@@ -1,13 +1,19 @@
 // Starts the app's program, which is in the same folder.
 import start from './main.js';
 
-/** Keeps the site for visits without a network. It fails where browsers keep nothing, as in a private window. */
+/**
+ * Keeps the site for visits without a network, and returns whether all its files have arrived. It fails where browsers
+ * keep nothing, as in a private window.
+ */
 self.ringsideKeep = async () => {
-  const { installing } = await navigator.serviceWorker.register(new URL('../offline.js', import.meta.url));
+  const registering = navigator.serviceWorker.register(new URL('../offline.js', import.meta.url));
+  // Like `fetch`, it reports a failure of the network as a TypeError.
+  if (await registering.then(() => false, (error) => error instanceof TypeError)) return false;
+  const { installing } = await registering;
   while (installing?.state === 'installing') {
     await new Promise((changed) => installing.addEventListener('statechange', changed, { once: true }));
   }
-  if (installing?.state === 'redundant') throw new Error('A file of the site did not arrive.');
+  return installing?.state !== 'redundant';
 };
 
 /** The bytes of the downloads that have begun since the last time that none was under way. */

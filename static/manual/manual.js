@@ -86,7 +86,13 @@ function runExample(event) {
   frame.focus();
 }
 
+/** Puts a picture's description in its place. The offline copy has no screenshots. */
+function describeMissingPicture(picture) {
+  picture.replaceWith(create('i', { textContent: `[This picture needs a network. ${picture.alt}]` }));
+}
+
 chooseTheme();
+addEventListener('error', ({ target }) => target instanceof HTMLImageElement && describeMissingPicture(target), true);
 addEventListener('beforeprint', () => (document.documentElement.dataset.theme = 'light'));
 addEventListener('afterprint', chooseTheme);
 addEventListener('DOMContentLoaded', () => {

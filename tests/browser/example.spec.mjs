@@ -25,6 +25,9 @@ test('an example is typed, corrected and presented by keyboard', async ({ page }
   await expect(ringside.picture).toContainText('Rome');
   await page.getByRole('button', { name: /^Try: Tom reads/ }).press('Enter');
   await expect(area(page)).toHaveValue(TEXT);
+  await page.keyboard.press('ControlOrMeta+z');
+  await expect(area(page)).toHaveValue(TEXT.replace('reads', 'raeds'));
+  await page.keyboard.press('ControlOrMeta+Shift+z');
   await expect(lines(page).nth(3)).toContainText('hidden');
   await area(page).press('ArrowUp');
   await expect(ringside.sentence).toContainText('Mia writes x = <b>new: ok.');

@@ -169,6 +169,10 @@ test('a run is saved as pictures, a series, a history, a log, reports and rules'
     expect(lines.length % 2).toBe(0);
     const [, host, clock] = lines[0].match(/^(\S*) ({.*})$/);
     expect(JSON.parse(clock)[host]).toBe(1);
+    // The button has lost the focus while it was disabled.
+    await page.keyboard.press('Escape');
+    await expect(page.getByRole('dialog', { name: 'Export' })).toBeHidden();
+    await openExport(page);
     expect(log.bytes.toString()).toContain('you');
   });
 

@@ -145,9 +145,10 @@ fn is_taken(event: &KeyboardEvent, model: &ViewModel, led: bool) -> bool {
     if event.key() == "F5" && model.snapshot.lecture.is_some() {
         return false;
     }
-    // The browser closes an open menu with Escape, even while the menu's button has the focus.
-    let open_menu = || gloo::utils::document().query_selector(":popover-open").ok().flatten();
-    if event.key() == "Escape" && open_menu().is_some() {
+    // The browser closes an open menu or dialog with Escape, even while the focus is outside it.
+    let overlay =
+        || gloo::utils::document().query_selector(":popover-open, dialog:modal").ok().flatten();
+    if event.key() == "Escape" && overlay().is_some() {
         return true;
     }
     // The board has only buttons, which work as they do anywhere else.

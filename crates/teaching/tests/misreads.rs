@@ -65,6 +65,18 @@ fn a_line_that_probably_means_something_else_gets_a_warning() {
     for (lines, expected) in [
         ("x = 0 / Ann writes x to B", "line 2, at “B”: This word is not read as a node"),
         ("Ann writes colour = red / Ben reads color", "line 2, at “color”: Nobody writes this key"),
+        (
+            "price = 10 / Ann writes prcie = 12 / Ben reads price",
+            "line 2, at “prcie”: This is another key than “price”",
+        ),
+        (
+            "price = 10 / Ann writes prcie = 12",
+            "line 2, at “prcie”: This is another key than “price”",
+        ),
+        (
+            "price = 10 / Ann reads price / Ben reads prce",
+            "line 3, at “prce”: This is another key than “price”",
+        ),
         ("Ann writes lang = C#", "line 1, at “C”: The # after this word"),
         ("x = 1 / Ann writes x = x+1", "line 2, at “x+1”: This value is stored as text"),
         ("enable read repair", "line 1, at “enable”: This word is read as the name of a person"),

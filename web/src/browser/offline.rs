@@ -14,8 +14,21 @@ pub(crate) fn is_possible() -> bool {
     keeper().is_some()
 }
 
-/// Keeps the site, and returns whether all of it is kept.
-pub(crate) async fn keep() -> bool {
-    let Some(Ok(kept)) = keeper().map(|keep| keep.call0(&JsValue::NULL)) else { return false };
-    JsFuture::from(Promise::resolve(&kept)).await.is_ok()
+/// The reason why the site is not kept.
+pub(crate) enum KeepError {
+    /// A file did not arrive.
+    Network,
+    /// The browser keeps no site here.
+    Refused,
+}
+
+/// Keeps the whole site.
+pub(crate) async fn keep() -> Result<(), KeepError> {
+    let kept =
+        keeper().and_then(|keep| keep.call0(&JsValue::NULL).ok()).ok_or(KeepError::Refused)?;
+    match JsFuture::from(Promise::resolve(&kept)).await {
+        Ok(has_arrived) if has_arrived.is_truthy() => Ok(()),
+        Ok(_) => Err(KeepError::Network),
+        Err(_) => Err(KeepError::Refused),
+    }
 }

@@ -153,11 +153,14 @@ pub(crate) fn keep_offline(runtime: &Runtime) {
     spawn_local(async move {
         // A browser may ask the user first, so nothing waits for its answer.
         spawn_local(async { _ = storage::persist().await });
-        runtime.send(if offline::keep().await {
-            Notice::info(text!("The app is saved, and now opens without a network."))
-        } else {
-            Notice::refused(text!("The browser could not save the app. It needs https or localhost, and does not work \
-                 in a private window."))
+        runtime.send(match offline::keep().await {
+            Ok(()) => Notice::info(text!("The app is saved, and now opens without a network.")),
+            Err(offline::KeepError::Network) => {
+                Notice::refused(text!("The app was not saved, because its files did not arrive. Check the network."))
+            }
+            Err(offline::KeepError::Refused) => Notice::refused(text!(
+                "The browser could not save the app. It needs https or localhost, and does not work in a private window."
+            )),
         });
     });
 }

@@ -63,7 +63,7 @@ pub(super) fn find(lines: &[ParsedLine], cast: &Cast) -> Vec<Warning> {
     about_lines
         .chain(about_replaced_sizes(lines))
         .chain(about_numbers_as_names(lines, cast, &uses))
-        .chain(about_unwritten_keys(&uses))
+        .chain(about_mistyped_keys(&uses))
         .take(MAX_WARNINGS)
         .collect()
 }
@@ -316,19 +316,41 @@ fn key_uses(lines: &[ParsedLine]) -> KeyUses<'_> {
     uses
 }
 
-/// Warns about each key that is read but never written, if another key is written once but never read. One of the
-/// two keys is then probably misspelt.
-fn about_unwritten_keys(uses: &KeyUses<'_>) -> impl Iterator<Item = Warning> {
+/// Warns about a key that nobody writes beside one that nobody reads, and about either beside a key of nearly its spelling.
+fn about_mistyped_keys(uses: &KeyUses<'_>) -> impl Iterator<Item = Warning> {
+    let is_unread = |key_use: &KeyUse<'_>| key_use.write_count == 1 && !key_use.is_read;
     let unread_keys: Vec<&str> = uses
         .values()
-        .filter(|key_use| key_use.write_count == 1 && !key_use.is_read)
+        .filter(|key_use| is_unread(key_use))
         .map(|key_use| key_use.key.text.as_str())
         .collect();
-    uses.values().filter(|key_use| key_use.write_count == 0).filter_map(move |unwritten| {
-        let other = closest_match(&unwritten.key.text, &unread_keys);
-        let reason = misspelt_key_reason(other.or(unread_keys.first().copied())?);
-        Some(unwritten.line.warning(unwritten.key, reason))
+    let suspects =
+        uses.iter().filter(move |(_, key_use)| key_use.write_count == 0 || is_unread(key_use));
+    suspects.filter_map(move |(name, suspect)| {
+        let reason = if suspect.write_count == 0 && let Some(first) = unread_keys.first() {
+            misspelt_key_reason(closest_match(name, &unread_keys).unwrap_or(first))
+        } else {
+            let (_, meant) = uses.iter().find(|(other_name, other)| {
+                let is_established = other.write_count > 0 && (!is_unread(other) || other.line.number < suspect.line.number);
+                is_established && is_slip(name, other_name)
+            })?;
+            text!("This is another key than “{other}”. Check whether they are meant to be the same key.", other = displayed_word(&meant.key.text))
+        };
+        Some(suspect.line.warning(suspect.key, reason))
     })
+}
+
+/// Whether two keys differ by one slip of the finger. Keys that are meant to differ, such as `cart1` and `cart2`, or `book`
+/// and `look`, are short, have digits, or differ at an end.
+fn is_slip(key: &str, other: &str) -> bool {
+    let has_same_letters =
+        || key.len() == other.len() && key.chars().all(|letter| other.contains(letter));
+    key.len() > 3
+        && !key.contains(char::is_numeric)
+        && strsim::osa_distance(key, other) == 1
+        && (has_same_letters()
+            || (key.chars().next() == other.chars().next()
+                && key.chars().last() == other.chars().last()))
 }
 
 /// Returns the reason for a warning about a key that nobody writes. `unread_key` is a key that nobody reads.

@@ -100,14 +100,14 @@ pub enum ExampleMessage {
     LoadStarter(usize),
     /// Replaces the text with one that the user has typed, given its index in `ExampleFrame::drafts`.
     LoadDraft(usize),
+    /// Deletes the shown text from those that the user has typed, and shows the latest other one.
+    DeleteDraft,
     /// Reports the text that the user has typed, and the line of the cursor.
     Edit(String, u32),
     /// Reports that the text area has lost the focus.
     EndTyping,
     /// Reports the line of the cursor.
     MoveTo(u32),
-    /// Replaces the line that has an error with the suggested correction.
-    ApplyCorrection,
     /// Chooses the consistency model whose verdict is shown for a textbook history.
     ShowModel(Consistency),
     /// Shades the past and the future of the event with this index in a diagram, or removes its shading.

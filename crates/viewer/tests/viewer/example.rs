@@ -79,7 +79,7 @@ fn the_last_good_run_stays_while_a_line_is_broken_and_after_a_reload() {
     tab.reload();
     assert_eq!(*editor(&tab).text, broken);
     assert_eq!(editor(&tab).error.as_ref().map(|error| error.line), Some(5));
-    tab.send(ExampleMessage::ApplyCorrection);
+    type_in(&mut tab, &broken.replace("raeds", "reads"));
     assert_eq!(answers(&tab), ["ok", "hidden", "v1"]);
 }
 

@@ -106,7 +106,7 @@ fn a_fallback_shows_its_hint_and_whom_it_suspects() {
     tab.send(SelectionMessage::InspectNode(D));
     tab.wait_ms(5_000);
     let card = tab.model().snapshot.node.clone().expect("the panel is open");
-    assert_says(card.facts.join(", "), "1 hint, suspects C");
+    assert_says(card.facts.join(", "), "1 hint for others, suspects C");
     let (replica, hint) = &card.contents.hints[0];
     assert_eq!((*replica, hint.versions[0].value.as_deref()), (C, Some("yellow")));
 }

@@ -307,6 +307,26 @@ fn no_starter_and_no_link_replaces_a_draft_for_good() {
 }
 
 #[test]
+fn texts_with_one_title_have_different_names_and_can_be_deleted() {
+    let frame = |tab: &Tab| tab.model().snapshot.example.clone().expect("the editor");
+    let mut tab = Tab::first_visit();
+    tab.send(ExampleMessage::Open);
+    for key in ["a", "b", "c"] {
+        tab.send(ExampleMessage::LoadStarter(1));
+        assert!(!frame(&tab).is_draft);
+        tab.send(ExampleMessage::Edit(format!("title Mine\nAnn reads {key}"), 1));
+    }
+    assert_eq!(
+        frame(&tab).drafts,
+        ["My text “Mine · Ann reads b”", "My text “Mine · Ann reads a”"]
+    );
+    tab.send(ExampleMessage::DeleteDraft);
+    tab.reload();
+    assert_eq!((&*frame(&tab).text, frame(&tab).is_draft), ("title Mine\nAnn reads b", true));
+    assert_eq!(frame(&tab).drafts, ["My text “Mine”"]);
+}
+
+#[test]
 fn progress_that_is_not_stored_is_reported_once_with_its_link() {
     let mut tab = Browser::default().open("?lesson=stale");
     tab.send(NEXT);

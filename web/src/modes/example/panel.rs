@@ -12,7 +12,7 @@ use ringside_viewer::{Message, ViewModel, format};
 use yew::prelude::*;
 
 use super::save_picture::SavePicture;
-use super::text::ExampleText;
+use super::text::{ExampleText, replace_line};
 use crate::browser::styles;
 use crate::panels::guarantees::model_checking::scope_details;
 use crate::runtime::Runtime;
@@ -23,6 +23,9 @@ pub(super) const STYLES: &str = include_str!("../../../../static/styles/example.
 
 /// The beginning of the value of a choice that returns to one of the user's own texts.
 const DRAFT: &str = "draft-";
+
+/// The value of the choice that deletes the shown text.
+const DELETE: &str = "delete";
 
 /// Valid lines that show the whole format.
 const SAMPLES: [&str; 20] = [
@@ -70,7 +73,7 @@ pub(crate) fn example_panel(runtime: &Runtime, model: &ViewModel) -> Html {
                 <ExampleText frame={frame.clone()} />
                 <div id="example-remarks" role="status">
                     if let Some(summary) = &frame.summary { <p class="example-summary">{ summary }</p> }
-                    { frame.error.as_ref().map(|error| mistake(runtime, error)) }
+                    { frame.error.as_ref().map(mistake) }
                     <>{ for frame.notes.iter().map(|note| html! { <p>{ note }</p> }) }</>
                 </div>
                 { frame.puzzle.as_ref().and_then(|notes| notes.scope.as_ref()).map(|scope| scope_details(text!("What was checked"), scope)) }
@@ -125,23 +128,28 @@ fn starters(runtime: &Runtime, frame: &ExampleFrame) -> Html {
     let drafts = frame.drafts.iter().enumerate();
     choices
         .extend(drafts.map(|(index, name)| Choice::new(format!("{DRAFT}{index}"), name.clone())));
+    choices.extend(frame.is_draft.then(|| Choice::new(DELETE, text!("Delete this text …"))));
     let runtime = runtime.clone();
     let on_choose = Callback::from(move |value: String| {
         if let Ok(index) = value.parse() {
             runtime.send(ExampleMessage::LoadStarter(index));
         } else if let Some(Ok(index)) = value.strip_prefix(DRAFT).map(str::parse) {
             runtime.send(ExampleMessage::LoadDraft(index));
+        } else if value == DELETE
+            && gloo::dialogs::confirm(text!("Delete this text from your browser?"))
+        {
+            runtime.send(ExampleMessage::DeleteDraft);
         }
     });
     html! { <Select label={text!("Starter")} {choices} value="" {on_choose} /> }
 }
 
-fn mistake(runtime: &Runtime, error: &ExampleError) -> Html {
+fn mistake(error: &ExampleError) -> Html {
     html! {
         <p class="example-error">
             { format::capitalised(&error.message()) }{ " " }
             if let Suggestion::Correction(line) = &error.suggestion {
-                <button type="button" class="link" onclick={runtime.send_callback(ExampleMessage::ApplyCorrection)}>
+                <button type="button" class="link" onclick={replace_line(error.line, line.clone())}>
                     { text!("Try: {line}", line = statement_of(line)) }
                 </button>
             } else if let Suggestion::Sample(line) = &error.suggestion {

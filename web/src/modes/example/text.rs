@@ -8,7 +8,8 @@ use std::rc::Rc;
 use ringside_language::text;
 use ringside_teaching::example::{MAX_LINES, before_comment, statement_without_answer};
 use ringside_viewer::modes::example::{ExampleFrame, ExampleMessage, LineAnswer, Subject};
-use web_sys::{Element, HtmlTextAreaElement};
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlDocument, HtmlTextAreaElement};
 use yew::prelude::*;
 
 use crate::runtime::{Runtime, use_runtime};
@@ -130,10 +131,29 @@ fn line_of_cursor(area: &HtmlTextAreaElement) -> u32 {
 /// Puts the frame's text into the area, with the cursor at the end of the line that is shown.
 fn replace_text(area: &HtmlTextAreaElement, frame: &ExampleFrame) {
     area.set_value(&frame.text);
-    let lines = frame.text.split('\n').take(frame.line.max(1) as usize);
-    let end = lines.map(|line| line.encode_utf16().count() as u32 + 1).sum::<u32>() - 1;
+    let end = length_of_lines(&frame.text, frame.line.max(1)) - 1;
     // This fails only for an element that has no cursor.
     _ = area.set_selection_range(end, end);
+}
+
+/// Counts the UTF-16 units in the first lines of a text, with a line break after each.
+fn length_of_lines(text: &str, count: u32) -> u32 {
+    let lines = text.split('\n').take(count as usize);
+    lines.map(|line| line.encode_utf16().count() as u32 + 1).sum()
+}
+
+/// Returns a callback that types a text over the line with this number. The browser's Undo takes that back.
+pub(super) fn replace_line(number: u32, line: String) -> Callback<MouseEvent> {
+    Callback::from(move |_| {
+        let document: HtmlDocument = gloo::utils::document().unchecked_into();
+        let Ok(Some(area)) = document.query_selector(".example-text textarea") else { return };
+        let area: HtmlTextAreaElement = area.unchecked_into();
+        let [start, end] = [number - 1, number].map(|count| length_of_lines(&area.value(), count));
+        // These fail only for an element that cannot be edited. No newer API adds to the browser's Undo.
+        _ = area.focus();
+        _ = area.set_selection_range(start, end - 1);
+        _ = document.exec_command_with_show_ui_and_value("insertText", false, &line);
+    })
 }
 
 fn scroll_to_shown_line(list: &Element) {

@@ -1,7 +1,9 @@
 //! The texts that the user has typed, which the browser stores.
 //!
 //! The *draft* is the text that the user typed last. When the user begins to change another text, such as a starter or the text of
-//! a link, or replaces the whole text, the draft joins the earlier texts. None of those is ever dropped.
+//! a link, or replaces the whole text, the draft joins the earlier texts. Only the user deletes one of those.
+
+use std::collections::BTreeMap;
 
 use ringside_lab::format::shortened;
 use ringside_language::text;
@@ -46,13 +48,61 @@ impl Draft {
     /// Lists the user's texts that differ from the one that is shown, the latest first, each with its name.
     pub(super) fn others(storage: &Storage, shown: &str) -> Vec<(String, Self)> {
         let last = Self::read(storage).map(|draft| (text!("My last text").to_owned(), draft));
-        let earlier = earlier_texts(storage).map(|text| {
-            let first_line = text.trim_start().lines().next().unwrap_or_default();
-            let name = shortened(first_line.trim_start_matches("title "), NAME_LENGTH);
+        let texts: Vec<&str> = earlier_texts(storage).collect();
+        let earlier = names(&texts).into_iter().zip(texts).map(|(name, text)| {
             (text!("My text “{name}”"), Self { valid_text: text.to_owned(), text: text.to_owned() })
         });
         last.into_iter().chain(earlier).filter(|(_, draft)| draft.text != shown).collect()
     }
+
+    pub(super) fn is_stored(storage: &Storage, text: &str) -> bool {
+        Self::read(storage).is_some_and(|draft| draft.text == text)
+            || earlier_texts(storage).any(|earlier| earlier == text)
+    }
+
+    /// Deletes a text. If it is the draft, the latest earlier text becomes the draft.
+    pub(super) fn delete(session: &mut Session, text: &str) {
+        let storage = &session.environment.storage;
+        let mut earlier = earlier_texts(storage).filter(|earlier| *earlier != text);
+        let is_draft = Self::read(storage).is_some_and(|draft| draft.text == text);
+        let draft =
+            is_draft.then(|| earlier.next().map_or_default(|next| [next; 2].join(SEPARATOR)));
+        let earlier = earlier.collect::<Vec<_>>().join(SEPARATOR);
+        session.save_in_browser(StorageKey::EarlierExamples, &earlier);
+        if let Some(draft) = draft {
+            session.save_in_browser(StorageKey::Example, &draft);
+        }
+    }
+}
+
+/// Names each text by its first line. If other texts begin alike, the name has the line that the fewest of them have,
+/// and a number if that is not enough.
+fn names(texts: &[&str]) -> Vec<String> {
+    fn title(text: &str) -> &str {
+        text.trim_start().lines().next().unwrap_or_default().trim_start_matches("title ")
+    }
+    let mut line_counts: BTreeMap<(&str, &str), usize> = BTreeMap::new();
+    let mut title_counts: BTreeMap<&str, usize> = BTreeMap::new();
+    for text in texts {
+        *title_counts.entry(title(text)).or_default() += 1;
+        for line in text.lines() {
+            *line_counts.entry((title(text), line)).or_default() += 1;
+        }
+    }
+    let mut name_counts: BTreeMap<String, usize> = BTreeMap::new();
+    let name = |text: &&str| {
+        let title = title(text);
+        let lines = text.lines().filter(|line| !line.trim().is_empty());
+        let count = |line: &&str| line_counts[&(title, *line)];
+        let rarest = lines.min_by_key(count).filter(|line| count(line) < title_counts[title]);
+        let parts = [Some(title), rarest].into_iter().flatten();
+        let name = parts.map(|part| shortened(part, NAME_LENGTH)).collect::<Vec<_>>().join(" · ");
+        match name_counts.entry(name.clone()).and_modify(|count| *count += 1).or_insert(1) {
+            1 => name,
+            number => format!("{name} ({number})"),
+        }
+    };
+    texts.iter().map(name).collect()
 }
 
 /// Whether one change has removed most of a text, as pasting over all of it does. Deleting a few letters never counts.

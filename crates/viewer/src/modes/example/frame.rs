@@ -44,6 +44,8 @@ pub struct ExampleFrame {
     pub open_questions: OpenQuestions,
     /// The names of the user's other stored texts, the latest first.
     pub drafts: Vec<String>,
+    /// Whether the shown text is one that the user has typed.
+    pub is_draft: bool,
 }
 
 impl ExampleFrame {

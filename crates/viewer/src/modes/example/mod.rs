@@ -39,7 +39,7 @@ use ringside_lab::story::Picture;
 use ringside_lab::{Command, Lab, Scenario};
 use ringside_language::text;
 use ringside_teaching::example::{
-    ExampleError, STARTERS, Suggestion, normalized, text_only_scenario, with_stored_partitions,
+    ExampleError, STARTERS, normalized, text_only_scenario, with_stored_partitions,
     with_stored_readings,
 };
 
@@ -263,22 +263,6 @@ impl Editor {
         }
     }
 
-    fn apply_correction(&mut self, session: &mut Session) {
-        let Some(ExampleError { line, suggestion: Suggestion::Correction(corrected), .. }) =
-            self.error.clone()
-        else {
-            return;
-        };
-        let lines = self
-            .text
-            .split('\n')
-            .zip(1..)
-            .map(|(line_text, number)| if number == line { &corrected } else { line_text });
-        let text = lines.collect::<Vec<_>>().join("\n");
-        self.revision += 1;
-        self.edit(session, &text, line);
-    }
-
     fn edit(&mut self, session: &mut Session, text: &str, line: u32) {
         let before = self.text.clone();
         let former = self.last_valid_text.as_ref().map_or_default(|parsed| parsed.text.clone());
@@ -381,6 +365,10 @@ impl Feature for Editor {
                 let others = Draft::others(&session.environment.storage, &self.text);
                 self.load_draft(session, others.into_iter().nth(index).map(|(_, draft)| draft));
             }
+            ExampleMessage::DeleteDraft => {
+                Draft::delete(session, &self.text);
+                self.load_draft(session, Draft::read(&session.environment.storage));
+            }
             ExampleMessage::Edit(text, line) => self.edit(session, &text, line),
             // While the text has an error, its line numbers may not match the run, so the cursor is not followed.
             ExampleMessage::MoveTo(line) => {
@@ -391,10 +379,6 @@ impl Feature for Editor {
                 }
             }
             ExampleMessage::EndTyping => self.end_typing(session),
-            ExampleMessage::ApplyCorrection => {
-                self.apply_correction(session);
-                self.end_typing(session);
-            }
             ExampleMessage::ShowModel(model) => {
                 if let Some(Content::TextbookHistory(slides)) = self.content() {
                     slides.show_model(&mut session.guide, model);
@@ -479,6 +463,7 @@ impl Feature for Editor {
             is_answer_hidden: false,
             has_steps: [false; 2],
             open_questions: OpenQuestions::None,
+            is_draft: Draft::is_stored(&session.environment.storage, &self.text),
             drafts: Draft::others(&session.environment.storage, &self.text)
                 .into_iter()
                 .map(|(name, _)| name)

@@ -172,7 +172,7 @@ fn login(
     let disk = [
         count!(state.key_count, "# key", "# keys"),
         count!(state.tombstone_key_count, "# tombstone", "# tombstones"),
-        count!(hints, "keeps # hint", "keeps # hints"),
+        count!(hints, "keeps # hint for others", "keeps # hints for others"),
     ];
     let facts = [vital_signs(lab, state), disk].concat();
     let mut keys = node_contents(lab, node, key)?.keys;

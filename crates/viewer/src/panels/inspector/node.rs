@@ -324,7 +324,7 @@ fn facts(snapshot: &Snapshot, node: &NodeFrame, figures: &NodeFigures) -> Vec<St
             .then(|| count!(expired, "# hint for it has expired", "# hints for it have expired")),
         (node.tombstone_key_count > 0)
             .then(|| count!(node.tombstone_key_count, "# tombstone", "# tombstones")),
-        Some(count!(hint_count, "keeps # hint", "keeps # hints")),
+        Some(count!(hint_count, "keeps # hint for others", "keeps # hints for others")),
         node.up.then_some(suspicion),
         (!suspicious.is_empty()).then(|| {
             text!("suspected by {nodes}", nodes = format::first_few(&suspicious, MAX_NAMED))

@@ -127,7 +127,7 @@ impl NodeColumn {
             Self::StaleReads => [text!("Stale reads"), text!("as coordinator")],
             Self::Latency => [text!("Latency"), "p99"],
             Self::Stale => [text!("Stale replicas"), text!("to repair")],
-            Self::Hints => [text!("Hints"), text!("waiting for it")],
+            Self::Hints => [text!("Hints for it"), text!("on other nodes")],
             Self::Keys => [text!("Keys"), text!("on its disk")],
         }
     }
