@@ -4,8 +4,6 @@ use std::collections::BTreeSet;
 
 use serde_json::Value;
 
-const OPENING: &str = "Opening the link";
-
 fn runs(report: &Value) -> impl Iterator<Item = &Value> {
     report.as_array().into_iter().flatten()
 }
@@ -52,21 +50,15 @@ pub(super) fn table(report: &Value) -> String {
     )
 }
 
-/// Returns the time to open each of the longest runs, and its memory. The other site stands beside the aim.
-pub(super) fn opening_rows(report: &Value) -> impl Iterator<Item = [String; 3]> {
+/// Returns the memory of each of the longest runs. The other site stands beside the aim.
+pub(super) fn memory_rows(report: &Value) -> impl Iterator<Item = [String; 3]> {
     let longest = lengths(report).last().copied().unwrap_or_default();
-    let describe = |run: &Value| {
-        let seconds = run["clicks"][OPENING]["total"].as_f64()? / 1e3;
-        Some(format!("{seconds:.1} s, {:.0} MB", run["memory_mb"].as_f64()?))
-    };
+    let describe = |run: &Value| Some(format!("{:.0} MB", run["memory_mb"].as_f64()?));
     runs(report).filter(move |run| run["minutes"] == longest).map(move |run| {
         let beside =
             describe(&run["beside"]).map_or_default(|other| format!("; the other site: {other}"));
         [
-            format!(
-                "{longest} minutes, {}: opening the link, memory",
-                run["traffic"].as_str().unwrap_or_default()
-            ),
+            format!("{longest} minutes, {}: memory", run["traffic"].as_str().unwrap_or_default()),
             describe(run).unwrap_or_default(),
             format!("grows no faster than the run{beside}"),
         ]
@@ -81,7 +73,7 @@ mod tests {
 
     #[test]
     fn a_cell_has_the_worst_of_the_kinds_of_traffic() {
-        let site = |longest: f64, total: f64| json!({ "memory_mb": 150.0, "clicks": { OPENING: { "longest": longest, "total": total } } });
+        let site = |longest: f64, total: f64| json!({ "memory_mb": 150.0, "clicks": { "Opening the link": { "longest": longest, "total": total } } });
         let run = |traffic: &str, minutes: u64, mut own: Value| {
             own["traffic"] = traffic.into();
             own["minutes"] = minutes.into();
@@ -95,8 +87,8 @@ mod tests {
         ]);
         let row = "| Opening the link | 20 (30) | 80 (25000) | 900 (40000), 900 (40000) |";
         assert_eq!(table(&report).lines().nth(2), Some(row));
-        let rows: Vec<_> = opening_rows(&report).collect();
-        assert_eq!((rows.len(), rows[0][1].as_str()), (2, "20.0 s, 150 MB"));
-        assert!(rows[1][2].ends_with("the other site: 40.0 s, 150 MB"));
+        let rows: Vec<_> = memory_rows(&report).collect();
+        assert_eq!((rows.len(), rows[0][1].as_str()), (2, "150 MB"));
+        assert!(rows[1][2].ends_with("the other site: 150 MB"));
     }
 }

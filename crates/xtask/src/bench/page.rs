@@ -88,7 +88,7 @@ fn table(report: &Value, [first, all]: [[u64; 3]; 2]) -> String {
         format!("{} ({:.1})", ms("/ten/seek_p90"), at("/ten/seek_p50")),
         format!("100 ms{}", other_seeks.unwrap_or_default()),
     ]);
-    rows.extend(clicks::opening_rows(&report["clicks"]));
+    rows.extend(clicks::memory_rows(&report["clicks"]));
     rows.push([
         format!(
             "time until the app responds (CPU throttled 4x), median of {} visits",
