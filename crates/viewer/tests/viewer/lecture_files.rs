@@ -64,6 +64,7 @@ fn a_released_file_link_and_stored_entry_open_whole() {
         (sample!("format-1.json"), sample!("format-1-link.txt"), sample!("format-1-stored.txt")),
         (sample!("dynamo.json"), sample!("dynamo-link.txt"), &dynamo_entry),
         (sample!("directed.json"), sample!("directed-link.txt"), sample!("directed-stored.txt")),
+        (sample!("noted.json"), sample!("noted-link.txt"), sample!("noted-stored.txt")),
     ] {
         let mut dropped = Tab::first_visit();
         dropped.drop_file("lecture.json", file);
@@ -71,10 +72,18 @@ fn a_released_file_link_and_stored_entry_open_whole() {
         browser.storage.insert("ringside.lectures", stored.to_owned());
         let mut own = browser.open(&format!("?lecture={}", stored.split(' ').next().unwrap()));
         let mut linked = Browser::default().open(link.trim().rsplit('#').next().unwrap());
-        for tab in [&mut dropped, &mut own, &mut linked] {
-            assert_opens_whole(tab, file);
-        }
+        assert_opens_whole(&mut dropped, file);
+        assert_opens_whole(&mut own, file);
+        // A link has no speaker notes.
+        assert_opens_whole(&mut linked, &file.replace("<!-- Ask the class about R = 1. -->", ""));
     }
+}
+
+#[test]
+fn a_released_file_with_slides_between_its_steps_opens_whole() {
+    let mut tab = Tab::first_visit();
+    tab.drop_file("lecture.json", sample!("cornell.json"));
+    assert_opens_whole(&mut tab, sample!("cornell.json"));
 }
 
 #[test]
