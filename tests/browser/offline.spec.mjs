@@ -290,6 +290,22 @@ test.describe('an update while a tab has parts to load', { tag: '@release' }, ()
     await ringside.button('Reload').click();
     await expect(title(page)).toHaveAttribute('content', 'Newer');
   });
+
+  test('keeps the run of a tab that has waited untouched in the background', async ({ page, site }) => {
+    await page.goto(site.address);
+    const ringside = new Ringside(page);
+    await expect(ringside.button('Write')).toBeVisible();
+    await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
+    await settle(page);
+    publishUpdate(site);
+    await ringside.click('Partition');
+    await runFor(page, 2_000);
+    await ringside.button('Runs').click();
+    await expect.poll(() => runFor(page, 100).then(() => ringside.button('Reload').count())).toBe(1);
+    await ringside.button('Reload').click();
+    await expect(title(page)).toHaveAttribute('content', 'Newer');
+    await expect(ringside.button('Heal')).toBeVisible();
+  });
 });
 
 test('a worker whose program is gone leads to the offer of a reload', async ({ page, site }) => {

@@ -22,9 +22,9 @@ const PREFERS_DARK: &str = "(prefers-color-scheme: dark)";
 const SMALL_WINDOW: &str = "(width < 860px), (height < 500px)";
 const REDUCED_MOTION: &str = "(prefers-reduced-motion: reduce)";
 
-/// The time after which the app loads the code that stores a run, even without any input. Until then, a slow network
-/// that a whole class shares carries only the first screen.
-const SETTLED_MS: u32 = 10_000;
+/// The time after which a visible tab loads the code that stores a run, even without any input. An untouched first
+/// minute must download only the first screen.
+const SETTLED_MS: u32 = 60_000;
 
 /// The events that count as the user's first input.
 const INPUTS: [&str; 5] = ["pointermove", "pointerdown", "keydown", "focusin", "dragenter"];
@@ -111,6 +111,9 @@ impl Runtime {
         let runtime = self.clone();
         let delay_ms = if gloo::utils::document().hidden() { 0 } else { SETTLED_MS };
         Timeout::new(delay_ms, move || runtime.send(BrowserMessage::Settled)).forget();
+        let runtime = self.clone();
+        let on_hiding = move |_: &_| runtime.send(BrowserMessage::Settled);
+        EventListener::once(&gloo::utils::document(), "visibilitychange", on_hiding).forget();
         self.report_changes(REDUCED_MOTION, BrowserMessage::ReducedMotion);
         self.report_changes(SMALL_WINDOW, BrowserMessage::SmallWindow);
     }

@@ -396,7 +396,7 @@ pub enum TimeMessage {
 pub enum BrowserMessage {
     /// The user has moved the pointer or pressed a key for the first time.
     FirstInput,
-    /// The app has been open for a while, perhaps untouched in a background tab.
+    /// The tab has gone to the background, or has been open for a minute.
     Settled,
     /// A timer has expired.
     Timer(Timer),
