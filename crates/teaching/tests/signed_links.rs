@@ -365,11 +365,38 @@ fn an_account_joins_only_the_rows_of_one_name() {
 }
 
 #[test]
+fn an_account_hides_neither_another_number_nor_another_signer() {
+    let list = |text: String| rows(&[file("a.csv", &text)], Layout::Auto);
+    let [right, wrong] =
+        [1, 0].map(|attempt| format!("https://ringside.example/#{}", ATTEMPTS[attempt]));
+    let numbered = format!(
+        "Name,Student ID,Email,Link\nWei Li,20231,a@example.org,{wrong}\nLi Wei,20232,a@example.org,{right}"
+    );
+    assert_eq!(list(numbered), ["Li Wei: pass?", "Wei Li: fail?"]);
+    let [mia, ben] = [link("Mia Stone", 1), link("Ben Stone", 0)];
+    assert_eq!(
+        list(format!("Email,Link\na@example.org,{mia}\na@example.org,{ben}")),
+        ["a@example.org: pass?"]
+    );
+    assert_eq!(
+        list(format!("Email,Link\ntom.fox@example.org,{mia}\nben.stone@example.org,{ben}")),
+        ["ben.stone@example.org: fail", "tom.fox@example.org: pass?"]
+    );
+    let files = [file("Ben Stone.txt", &format!("{ben}\n{mia}")), file("Tom Fox.txt", &wrong)];
+    assert_eq!(
+        rows(&files, Layout::Auto),
+        ["Ben Stone: fail?", "Mia Stone: pass?", "Tom Fox: fail"]
+    );
+}
+
+#[test]
 fn a_paste_with_one_name_and_one_link_is_that_students() {
     let unsigned = format!("https://ringside.example/#{}", ATTEMPTS[1]);
     for text in [
         "Carla Diaz\nLINK\nThe quorums overlap, so no read is stale.",
         "LINK\nName: Carla Diaz",
+        "Hallo Frau Kay,\n\nanbei mein Link:\nLINK\n\nViele Grüße\nCarla Diaz",
+        "Von: Carla Diaz <carla@example.org>\n\nhier ist mein Link: LINK\n\nCheers\nCarla",
         "From: Carla Diaz <carla@example.org>\nTo: Eva Lind <lind@example.org>\nDate: Mon, 4 Jan 2027 09:00\n\
          Subject: Homework\n\nDear Professor Lind,\nhere is my link: LINK\nThe sets overlap.\n\nBest regards,\nCarla",
     ] {

@@ -17,10 +17,23 @@ impl Accounts {
     }
 
     /// Returns the index of the row that an entry belongs to, which is `otherwise` if no earlier row is its own.
-    /// `name` is empty if the entry has none.
-    pub(super) fn row(&mut self, account: &str, name: &str, otherwise: usize) -> usize {
+    /// `name` is empty if the entry has none. `is_other` tells a row that has another student's number.
+    pub(super) fn row(
+        &mut self,
+        account: &str,
+        name: &str,
+        otherwise: usize,
+        is_other: impl Fn(usize) -> bool,
+    ) -> usize {
         let rows = self.0.entry(account.to_owned()).or_default();
-        let words = plain_words(name);
+        let mut words = plain_words(name);
+        let is_unnamed_pair =
+            rows.len() == 1 && (words.is_empty() || rows.contains_key(&Vec::new()));
+        let namesake = if is_unnamed_pair { rows.values().next() } else { rows.get(&words) };
+        if namesake.is_some_and(|index| is_other(*index)) {
+            words.push(otherwise.to_string());
+            return *rows.entry(words).or_insert(otherwise);
+        }
         if rows.len() == 1
             && let Some(only) = rows.first_entry()
         {
@@ -35,7 +48,7 @@ impl Accounts {
         *rows.entry(words).or_insert(otherwise)
     }
 
-    /// Warns about the rows that have one account, but different names.
+    /// Warns about the rows that have one account, but different names or numbers.
     pub(super) fn warn_of_shared(&self, rows: &mut [Submission]) {
         for indices in self.0.values().map(|rows| Vec::from_iter(rows.values().copied())) {
             let [first, second, ..] = indices[..] else { continue };

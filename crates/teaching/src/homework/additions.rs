@@ -58,7 +58,8 @@ fn retain(item: &mut Item, is_kept: &dyn Fn(&Item) -> bool) -> bool {
 }
 
 fn identity(leaf: &Item) -> Option<Identity> {
-    (leaf.digest.is_some() || leaf.is_folder()).then(|| (leaf.path.clone(), leaf.digest))
+    (leaf.digest.is_some() || leaf.is_folder())
+        .then(|| (leaf.path.strip_prefix(".").unwrap_or(&leaf.path).to_owned(), leaf.digest))
 }
 
 fn identities(item: &Item) -> BTreeSet<Identity> {

@@ -251,13 +251,7 @@ impl Class {
     /// Adds a file or a folder that the teacher calls one student, unless its signatures say otherwise.
     fn add_whole(&mut self, identity: Option<String>, item: &Item) {
         if item.has_several_signers() && !self.is_from_platform(item) {
-            let first = self.submissions.len();
             self.add_several(item, &Neighbours::of(&[]));
-            // If it has a student's name, that student may have no row now.
-            for row in &mut self.submissions[first..] {
-                row.identity_doubt =
-                    row.doubt.clone().filter(|_| names::is_full_name(&item.name()));
-            }
         } else {
             self.add(identity, self.named_submission(item));
         }
@@ -410,6 +404,7 @@ impl Class {
     /// Adds the rows of a file or the entries of a folder, with a doubt if they could all be one student's.
     fn add_several(&mut self, item: &Item, neighbours: &Neighbours) {
         let outer_doubt = self.doubt.clone();
+        let first = self.submissions.len();
         if let Some(doubt) =
             doubt_about_class(item, neighbours).filter(|_| !self.is_from_platform(item))
         {
@@ -431,6 +426,12 @@ impl Class {
         let neighbours = Neighbours::of(item.entries());
         for entry in self.without_index(item.entries()) {
             self.add_item(entry, &neighbours);
+        }
+        // If it has a student's name, the other signers' links may be copies. No layout settles that.
+        if self.doubt != outer_doubt && item.has_several_signers() {
+            for row in &mut self.submissions[first..] {
+                row.identity_doubt.clone_from(&self.doubt);
+            }
         }
         self.doubt = outer_doubt;
     }
@@ -463,7 +464,7 @@ impl Class {
             let blind_name = worksheet_id(&name).and_then(|id| name.strip_suffix(id));
             Student::new(blind_name.map_or(&name, |prefix| prefix.trim_end()), id).label
         });
-        let index = self.row_of(&name, account.as_deref(), label);
+        let index = self.row_of(&name, account.as_deref(), id.as_deref(), label);
         let submission = Submission {
             longer_name: detail.map(|detail| format!("{name} ({detail})")),
             source: if account.is_some() { Source::Account } else { Source::Row },
@@ -495,7 +496,13 @@ impl Class {
 
     /// Returns the index of the submission that a row of a list joins, or else the next index. `label` is the name that
     /// a platform would give to the row.
-    fn row_of(&mut self, name: &str, account: Option<&str>, label: Option<String>) -> usize {
+    fn row_of(
+        &mut self,
+        name: &str,
+        account: Option<&str>,
+        id: Option<&str>,
+        label: Option<String>,
+    ) -> usize {
         // Blackboard names its files by the account.
         let new_account = account.filter(|account| !self.accounts.contains(account));
         let identities: Vec<String> =
@@ -505,7 +512,10 @@ impl Class {
         if let Some(account) = account {
             // A row without a name is named by its account.
             let own_name = if name.to_lowercase() == account { "" } else { name };
-            index = self.accounts.row(account, own_name, index);
+            let is_other = |row: usize| {
+                self.submissions[row].id.as_deref().zip(id).is_some_and(|(one, other)| one != other)
+            };
+            index = self.accounts.row(account, own_name, index, is_other);
         }
         self.indices.extend(identities.into_iter().map(|identity| (identity, index)));
         index

@@ -10,7 +10,7 @@ use ringside_language::text;
 
 use super::Submission;
 use super::files::MIN_CLASS_SIZE;
-use super::names::{personal_words, without_number};
+use super::names::{personal_words, plain_spelling, without_number};
 use super::submission::Source;
 
 /// The most rows that one student is assumed to have. A word that occurs in the names of more rows is a common name, or
@@ -19,8 +19,10 @@ const MAX_ROWS_OF_ONE_STUDENT: usize = 8;
 
 /// Warns about the rows whose names could belong to one student, such as `mia` and `Mia Stone - second try`.
 pub(super) fn warn_of_duplicate_students(rows: &mut [Submission]) {
-    let name_words: Vec<BTreeSet<String>> =
-        rows.iter().map(|row| personal_words(&row.name)).collect();
+    let name_words: Vec<BTreeSet<String>> = rows
+        .iter()
+        .map(|row| personal_words(&row.name).iter().map(|word| plain_spelling(word)).collect())
+        .collect();
     let rows_by_word = index_rows_by_word(rows, &name_words);
     let max_rows = rows.len().saturating_sub(1).clamp(2, MAX_ROWS_OF_ONE_STUDENT);
     for (index, words) in name_words.iter().enumerate() {

@@ -22,14 +22,9 @@ pub(super) fn students(rows: &[StudentEntry]) -> (Vec<StudentEntry>, Vec<String>
         }
     }
     let with_link: Vec<_> = rows.iter().filter(|row| has_homework(row)).collect();
-    let is_one_hand_in = matches!(with_link[..], [only] if !names_person(&only.name));
+    let is_one_hand_in = matches!(with_link[..], [only] if !is_name(&only.name));
     if is_one_hand_in || with_link.iter().any(|row| !signers(&row.links).is_empty()) {
         // Such links often come within the headers and the greetings of emails.
-        let is_name = |name: &str| {
-            names_person(name)
-                && !begins_with_label(name)
-                && after_label(name, &HEADER_LABELS).is_none()
-        };
         unused.extend(students.extract_if(.., |row| !has_homework(row) && !is_name(&row.name)));
     }
     let is_pair = |pair: &[StudentEntry]| {
@@ -50,9 +45,13 @@ pub(super) fn students(rows: &[StudentEntry]) -> (Vec<StudentEntry>, Vec<String>
         }
     }
     students.retain(|row| !row.name.is_empty() || !row.links.is_empty());
-    mark_stray_lines(&mut students);
+    mark_stray_lines(&mut students, is_one_hand_in);
     let line = |row: &StudentEntry| row.text.trim().replace('\n', ", ");
     (students, unused.iter().map(line).collect())
+}
+
+fn is_name(line: &str) -> bool {
+    names_person(line) && !begins_with_label(line) && after_label(line, &HEADER_LABELS).is_none()
 }
 
 /// Moves the links and the text of one of two rows to the other row, which has the index `named`.
@@ -86,7 +85,7 @@ fn single_student(rows: &[StudentEntry]) -> Option<StudentEntry> {
 
 /// Whether a row has a link without a name, whose signature is the name that stands alone in the other row.
 fn is_signed_by(link: &StudentEntry, name: &StudentEntry) -> bool {
-    !names_person(&link.name)
+    !is_name(&link.name)
         && name.links.is_empty()
         && signers(&link.links).iter().any(|signer| fit(signer, &name.name))
 }
@@ -109,8 +108,15 @@ fn is_sentence(row: &StudentEntry) -> bool {
 }
 
 /// Marks the names without a link and the links without a name, if there are both, and what may be a sentence.
-fn mark_stray_lines(rows: &mut [StudentEntry]) {
-    let is_nameless = |row: &StudentEntry| is_bare_link(row) && signers(&row.links).is_empty();
+/// In a text with one link, even a signature does not show that the link is none of those names'.
+fn mark_stray_lines(rows: &mut [StudentEntry], is_one_hand_in: bool) {
+    let is_nameless = |row: &StudentEntry| {
+        if is_one_hand_in {
+            has_homework(row) && !is_name(&row.name)
+        } else {
+            is_bare_link(row) && signers(&row.links).is_empty()
+        }
+    };
     let has_both = rows.iter().any(is_nameless) && rows.iter().any(|row| row.links.is_empty());
     for row in rows {
         let is_stray = if row.links.is_empty() {

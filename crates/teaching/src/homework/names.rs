@@ -15,6 +15,9 @@ const LABEL_WORDS: &str = "answer assignment attempt backup best better bonus ch
     part problem puzzle puzzles question readme regards result retry run second solution submission task thanks third \
     three try two update url version abgabe antwort aufgabe blatt danke erster hallo lektion lösung mein meine neu \
     teil versuch zweiter";
+/// Further words with which the lines of a letter begin.
+const LETTER_WORDS: &str = "attached cheers good greetings hey kind many please sincerely thank warm yours anbei beste \
+    gruß grüße guten herzliche hier lg liebe lieber mfg mit sehr vg viele vielen";
 /// Further words in the names of files that belong to no person.
 const FILE_WORDS: &str = "again attachment class doc document download explanation file group index lab late list \
     page reason report ringside screenshot sheet student team text untitled week why work datei dokument gruppe \
@@ -85,18 +88,22 @@ pub(super) fn without_number(name: &str) -> &str {
     name.split_once(" (").map_or(name, |(name, _)| name)
 }
 
-/// Whether a row's name can be compared with a signature. A number, an address or a pseudonym cannot.
-pub(super) fn is_comparable(name: &str) -> bool {
+/// Returns the part of a row's name that can be compared with a signature. A number and a pseudonym have none, and an
+/// address has one only if it is like `mia.stone@`.
+pub(super) fn comparable(name: &str) -> Option<&str> {
     let name = without_number(name);
-    let is_name = |word: &str| {
+    let (name, least_words) = name.split_once('@').map_or((name, 1), |(user, _)| (user, 2));
+    let is_name = |word: &&str| {
         word.chars().all(char::is_alphabetic) && !is_listed(&word.to_lowercase(), ANONYMOUS_WORDS)
     };
-    names_person(name) && !name.contains('@') && words(name).any(is_name)
+    (names_person(name) && words(name).filter(is_name).count() >= least_words).then_some(name)
 }
 
 /// Whether a line begins like a greeting or a label, as `Hi Professor Lind` does.
 pub(super) fn begins_with_label(line: &str) -> bool {
-    words(line).next().is_some_and(is_label_word)
+    words(line)
+        .next()
+        .is_some_and(|word| is_label_word(word) || is_listed(&word.to_lowercase(), LETTER_WORDS))
 }
 
 /// Whether a label is an email address, or has a first and a last name.
@@ -180,7 +187,7 @@ fn is_joined_from(joined: &str, beginning: &str, words: &[String]) -> bool {
 }
 
 /// Returns a name in lower case and without accents. `ä` and `ae` both become `a`, and likewise for `o` and `u`.
-fn plain_spelling(name: &str) -> String {
+pub(super) fn plain_spelling(name: &str) -> String {
     let lower_case =
         SPELLINGS.iter().fold(name.to_lowercase(), |name, (from, to)| name.replace(*from, to));
     let mut plain = String::new();

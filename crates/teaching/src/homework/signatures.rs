@@ -11,7 +11,7 @@ use ringside_language::text;
 
 use super::Submission;
 use super::links::{assignment_name, is_homework_link};
-use super::names::{fit, is_comparable, names_person, plain_words};
+use super::names::{comparable, fit, names_person, plain_words};
 use super::submission::Source;
 
 /// Returns the name in a signed link. The homework must follow the name, which shows that the name is whole.
@@ -119,15 +119,19 @@ fn split(mut row: Submission) -> Vec<Submission> {
     signed_rows
 }
 
-/// Marks a row whose link is signed with another name than its own. Any member may sign for a group.
+/// Marks a row whose link is signed with another name than its own, or else than its first link. Any member may sign
+/// for a group.
 fn mark_other_name(row: &mut Submission) {
-    let mut signatures = row.links.iter().filter_map(|link| signature(link));
-    if row.group.is_none()
-        && is_comparable(&row.name)
-        && let Some(signer) = signatures.find(|signer| !fit(signer, &row.name))
+    let signatures: Vec<String> = row.links.iter().filter_map(|link| signature(link)).collect();
+    let own = comparable(&row.name).or_else(|| signatures.first().map(String::as_str));
+    if let Some(own) = own.filter(|_| row.group.is_none())
+        && let Some(signer) = signatures.iter().find(|signer| !fit(signer, own))
     {
-        row.identity_doubt =
-            Some(text!("the link of “{name}” is signed “{signer}”", name = row.name));
+        row.identity_doubt = Some(if comparable(&row.name).is_some() {
+            text!("the link of “{name}” is signed “{signer}”", name = row.name)
+        } else {
+            text!("its links are signed “{one}” and “{other}”", one = own, other = signer)
+        });
     }
 }
 
