@@ -80,21 +80,27 @@ impl<'log> SeenVersions<'log> {
         let mut latest = Latest::default();
         for key_operation in &history.operations {
             if let Some(version) = self.written(key_operation) {
-                let past = latest.of(&version.past).map(|at| at + Duration::from_us(1));
-                let stamp = past.map_or(version.written, |past| past.max(version.written));
-                latest.add(version.dot, stamp);
+                let (_, written, is_delete, dot) = version.last_write_rank();
+                // Of equal timestamps, the store's own order may already put this version last.
+                let past =
+                    latest.of(&version.past).filter(|past| *past >= (written, is_delete, dot));
+                let stamp = past.map_or(written, |(at, ..)| at + Duration::from_us(1));
+                latest.add(dot, (stamp, is_delete, dot));
                 self.stamps.insert(version.dot, stamp);
             }
         }
     }
 }
 
+/// A timestamp, with what orders equal ones.
+type Stamp = (Instant, bool, Dot);
+
 /// The latest timestamp among each actor's writes up to a counter.
 #[derive(Default)]
-struct Latest(SortedMap<Actor, BTreeMap<u64, Instant>>);
+struct Latest(SortedMap<Actor, BTreeMap<u64, Stamp>>);
 
 impl Latest {
-    fn add(&mut self, dot: Dot, stamp: Instant) {
+    fn add(&mut self, dot: Dot, stamp: Stamp) {
         let stamps = self.0.entry(dot.actor).or_default();
         let before = stamps.range(..=dot.counter).next_back().map(|(_, stamp)| *stamp);
         let stamp = before.map_or(stamp, |before| before.max(stamp));
@@ -105,7 +111,7 @@ impl Latest {
     }
 
     /// Returns the latest timestamp of the known writes in a context, or `None` if there are none.
-    fn of(&self, past: &Context) -> Option<Instant> {
+    fn of(&self, past: &Context) -> Option<Stamp> {
         let upto = |(actor, counter): (Actor, u64)| {
             Some(*self.0.get(&actor)?.range(..=counter).next_back()?.1)
         };

@@ -107,7 +107,13 @@ impl StoreModel for RingsideStore {
             || version_set.versions.iter().any(|version| {
                 // After a switch to last write wins, a new version also replaces earlier writes by its rank.
                 let is_outranked = || !write.is_update && version.last_write_rank() > write.rank();
-                write.is_replaced_by(version) || (version_set.latest_wins && is_outranked())
+                // After the opposite switch, it replaces what its writer had seen, whatever its rank.
+                write.is_replaced_by(version)
+                    || if version_set.latest_wins {
+                        is_outranked()
+                    } else {
+                        write.latest_wins && version.past.contains(write.dot())
+                    }
             })
     }
 
