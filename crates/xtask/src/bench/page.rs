@@ -202,10 +202,12 @@ mod tests {
             "ten": { "took_s": 61.0, "long_tasks": 0, "longest_ms": 0.0, "seeks": 60, "seek_p50": 20.0, "seek_p90": 44.4 },
             "views": [{ "view": "Twins", "throttle": 4, "aim": "25 ms", "snapshots": work(2.0, 30.0), "others": work(58.0, 2.0),
                 "beside": { "snapshots": work(2.0, 40.0), "others": work(30.0, 8.0) } }],
+            "window": { "alone": 4.0, "copied": 6.0 },
             "puzzles": { "taps": 9, "tap_p95": 20.0, "tap_frames": 1, "hints": 5, "hint_p95": 90.0, "longest_search": 700.0 },
         });
         let table = table(&report, [[0, 400_000, 299_600], [0, 999_000, 899_600]]);
-        assert_eq!(table.lines().count(), 10, "{table}");
+        assert_eq!(table.lines().count(), 11, "{table}");
+        assert!(table.contains("4.0 ms, 6.0 ms (1.5 times)"), "{table}");
         let frames = frames_table(&report, |_| true);
         let lines: Vec<_> = frames.lines().collect();
         assert_eq!(

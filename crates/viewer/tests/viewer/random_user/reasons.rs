@@ -308,6 +308,13 @@ impl Claims<'_> {
                     && self.in_run(|lab| {
                         operation.counted_votes.iter().all(|vote| is_awaited(lab, vote.node))
                     })
+            } else if let Some([value]) =
+                parts(text, "The write of * failed, but it stayed on a replica.")
+                    .or(parts(text, "The write of * got no reply, but it stayed on a replica."))
+            {
+                let is_named = |version| names_values(value, std::slice::from_ref(version));
+                self.frame.totals.writes.failed > 0
+                    && (value == "the update" || returned.iter().any(is_named))
             } else if let Some([nodes, newer]) =
                 parts(text, "* answered. The newer value, from *, wins.")
             {
