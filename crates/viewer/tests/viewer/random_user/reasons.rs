@@ -56,6 +56,7 @@ impl Claims<'_> {
         let about_request = self.frame.operation.as_ref().and_then(|operation| {
             self.of_votes(text, operation)
                 .or_else(|| self.of_failure(text, operation))
+                .or_else(|| self.of_unconfirmed_sibling(text, operation))
                 .or_else(|| self.of_answer(text, operation))
         });
         about_request
@@ -285,6 +286,15 @@ impl Claims<'_> {
         )
     }
 
+    /// Checks the sentence that names the unconfirmed write among a read's siblings.
+    fn of_unconfirmed_sibling(&self, text: &str, operation: &OperationFrame) -> Option<bool> {
+        let [value] = parts(text, "The write of * failed, but it stayed on a replica.")
+            .or(parts(text, "The write of * got no reply, but it stayed on a replica."))?;
+        let is_named = |version| names_values(value, std::slice::from_ref(version));
+        let is_returned = operation.outcome.as_ref()?.versions.iter().any(is_named);
+        Some(self.frame.totals.writes.failed > 0 && (value == "the update" || is_returned))
+    }
+
     fn of_answer(&self, text: &str, operation: &OperationFrame) -> Option<bool> {
         let returned = &operation.outcome.as_ref()?.versions;
         let is_stale =
@@ -308,13 +318,6 @@ impl Claims<'_> {
                     && self.in_run(|lab| {
                         operation.counted_votes.iter().all(|vote| is_awaited(lab, vote.node))
                     })
-            } else if let Some([value]) =
-                parts(text, "The write of * failed, but it stayed on a replica.")
-                    .or(parts(text, "The write of * got no reply, but it stayed on a replica."))
-            {
-                let is_named = |version| names_values(value, std::slice::from_ref(version));
-                self.frame.totals.writes.failed > 0
-                    && (value == "the update" || returned.iter().any(is_named))
             } else if let Some([nodes, newer]) =
                 parts(text, "* answered. The newer value, from *, wins.")
             {
