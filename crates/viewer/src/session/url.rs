@@ -116,6 +116,7 @@ impl Session {
             pair: self.selection.pair,
             gossip_subject: self.selection.gossip_subject,
             merge: self.selection.merge.clone(),
+            merge_request: self.selection.merge_request,
             // The twin is a second simulation of the run, in which one setting differs.
             twin: match self.compare_with {
                 Some(CompareWith::Setting(setting)) => Some(setting),

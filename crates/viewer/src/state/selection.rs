@@ -60,6 +60,8 @@ pub struct Selection {
     pub is_following: bool,
     /// The value of the merge that Ann has begun, as an address holds it.
     pub(crate) merge: Option<String>,
+    /// That merge's request, while it is under way.
+    pub(crate) merge_request: Option<RequestId>,
     /// Where "Back to the traffic" leads, while a case is open.
     pub(crate) way_back: Option<WayBackParams>,
 }
@@ -85,6 +87,7 @@ impl Default for Selection {
             log_filter: LogFilter::default(),
             is_following: true,
             merge: None,
+            merge_request: None,
             way_back: None,
         }
     }
@@ -164,6 +167,7 @@ impl Selection {
         self.pair = None;
         self.gossip_subject = None;
         self.merge = None;
+        self.merge_request = None;
         self.way_back = None;
         self.dismissed = None;
         self.previous_key = None;

@@ -76,6 +76,8 @@ pub struct ViewParams {
     pub gossip_subject: Option<NodeId>,
     /// The value of the merge that Ann has begun. It is empty if she deletes the siblings.
     pub merge: Option<String>,
+    /// That merge's request, while it is under way.
+    pub merge_request: Option<RequestId>,
     /// The setting in which the twin differs, if one was chosen.
     pub twin: Option<TwinSetting>,
     /// The speed of time.
@@ -162,6 +164,7 @@ impl ViewParams {
                 "hide" => params.dismissed = value.parse().ok().map(RequestId),
                 "follow" => params.is_following = value == "1",
                 "merge" => params.merge = Some(value),
+                "merge-request" => params.merge_request = value.parse().ok().map(RequestId),
                 "node" => params.gossip_subject = value.parse().ok().map(NodeId),
                 "pair" => params.pair = parse_pair(&value),
                 "span" => params.span = (value == "whole").then_some(ChartSpan::WholeRun),
@@ -202,7 +205,7 @@ impl ViewParams {
 
     /// Returns the name of the first unknown parameter in a URL's fragment.
     pub fn first_unknown(fragment: &str) -> Option<&str> {
-        const KNOWN_NAMES: [&str; 32] = [
+        const KNOWN_NAMES: [&str; 33] = [
             "with",
             "without",
             "spot",
@@ -225,6 +228,7 @@ impl ViewParams {
             "pair",
             "node",
             "merge",
+            "merge-request",
             "lens",
             "key",
             "walk",
@@ -283,6 +287,7 @@ impl ViewParams {
             self.dismissed.map(|request| ("hide", request.0.to_string())),
             self.is_following.then(|| ("follow", "1".to_owned())),
             self.merge.clone().map(|value| ("merge", value)),
+            self.merge_request.map(|request| ("merge-request", request.0.to_string())),
             twin,
             speed,
             self.way_back
@@ -393,6 +398,7 @@ mod tests {
                     is_key_marked: true,
                     gossip_subject: Some(NodeId(3)),
                     merge: key.clone(),
+                    merge_request: Some(RequestId(5)),
                     pair: Some([NodeId(0), NodeId(12)]),
                     way_back: key.clone().map(|key| WayBackParams {
                         lens: picture.name().to_owned(),

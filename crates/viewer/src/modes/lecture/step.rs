@@ -70,6 +70,7 @@ fn only_view(view: ViewParams) -> ViewParams {
         way_back: None,
         // A merge would go on by itself. Its write is among the commands of a later step.
         merge: None,
+        merge_request: None,
         puzzle: None,
         student: None,
         language: None,

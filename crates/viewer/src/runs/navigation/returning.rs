@@ -21,6 +21,7 @@ pub(crate) fn return_to_view(session: &mut Session, view: ViewParams) {
     if let Some(value) = &view.merge {
         session.post(VersionsMessage::ResumeMerge(
             Some(value.clone()).filter(|value| !value.is_empty()),
+            view.merge_request,
         ));
     }
     let is_opening = matches!(view.step(), Some(Step::Opening(_)));

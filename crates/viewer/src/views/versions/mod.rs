@@ -82,9 +82,9 @@ impl Merge {
         }
     }
 
-    /// Returns the merge whose read or write is the user's last request.
-    fn of_last_request(session: &Session, value: Option<String>) -> Option<Self> {
-        let last = session.run.operation(last_user_request(session.lab())?)?;
+    /// Returns the merge whose last read or write is this request.
+    fn of_request(session: &Session, request: RequestId, value: Option<String>) -> Option<Self> {
+        let last = session.run.operation(request)?;
         let stage = match last.operation {
             Operation::Get => MergeStage::Reading(last.request),
             _ => MergeStage::Writing(last.request),
@@ -132,7 +132,7 @@ impl Merge {
     /// report.
     fn proceed(self, session: &mut Session) -> Option<Self> {
         // A stopped merge is kept, for its caption, until the user gives the next command.
-        let (MergeStage::Reading(request) | MergeStage::Writing(request)) = self.stage else {
+        let Some(request) = self.request_under_way() else {
             return (session.lab().commands().len() == self.command_count).then_some(self);
         };
         let Some(outcome) = session.run.operation(request)?.outcome else { return Some(self) };
@@ -150,8 +150,11 @@ impl Merge {
         }
     }
 
-    const fn is_under_way(&self) -> bool {
-        matches!(self.stage, MergeStage::Reading(_) | MergeStage::Writing(_))
+    const fn request_under_way(&self) -> Option<RequestId> {
+        match self.stage {
+            MergeStage::Reading(request) | MergeStage::Writing(request) => Some(request),
+            MergeStage::Unseen(_) | MergeStage::Failed => None,
+        }
     }
 }
 
@@ -185,7 +188,7 @@ impl Versions {
     ) -> Option<(Caption, Vec<Offer>)> {
         let merge = self.merge.as_ref().filter(|merge| merge.key == lineage.key)?;
         let quorum = snapshot.frame.quorum;
-        let remedy = if merge.is_under_way() {
+        let remedy = if merge.request_under_way().is_some() {
             None
         } else if matches!(merge.stage, MergeStage::Unseen(_))
             && caption::are_siblings_spread(lineage)
@@ -219,8 +222,9 @@ impl Feature for Versions {
             VersionsMessage::Replace(value) => {
                 self.start_merge(session, |_| value);
             }
-            VersionsMessage::ResumeMerge(value) => {
-                self.merge = Merge::of_last_request(session, value);
+            VersionsMessage::ResumeMerge(value, request) => {
+                let request = request.or_else(|| last_user_request(session.lab()));
+                self.merge = request.and_then(|request| Merge::of_request(session, request, value));
             }
             VersionsMessage::ContinueMerge => self.update(session),
             VersionsMessage::MakeConflict => make_conflict(session),
@@ -238,6 +242,7 @@ impl Feature for Versions {
         self.merge = self.merge.take().and_then(|merge| merge.proceed(session));
         session.selection.merge =
             self.merge.as_ref().map(|merge| merge.value.clone().unwrap_or_default());
+        session.selection.merge_request = self.merge.as_ref().and_then(Merge::request_under_way);
     }
 
     fn show(&mut self, session: &Session, snapshot: &mut Snapshot) {
@@ -257,7 +262,7 @@ impl Feature for Versions {
         let can_user_act = !session.is_read_only()
             && !session.guide.is_in_control()
             && !session.guide.is_lesson_shown();
-        let is_merging = self.merge.as_ref().is_some_and(Merge::is_under_way);
+        let is_merging = self.merge.as_ref().and_then(Merge::request_under_way).is_some();
         frame.can_merge = frame.lineage.current.len() > 1 && can_user_act && !is_merging;
         // Comparing the clocks could give away the answer to a question.
         frame.compares_clocks =

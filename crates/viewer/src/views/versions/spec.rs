@@ -1,5 +1,6 @@
 //! The policy and the messages of the Versions view.
 
+use ringside_lab::RequestId;
 use ringside_lab::story::Picture;
 use ringside_lab::timeline::DrawnMessages;
 use ringside_language::label;
@@ -23,8 +24,9 @@ pub(crate) const SPEC: ViewSpec = ViewSpec {
 pub enum VersionsMessage {
     /// Replaces the siblings of the selected key with one value that combines them.
     Merge,
-    /// Goes on with a merge of this value, whose read or write was the last request of a run that has been opened.
-    ResumeMerge(Option<String>),
+    /// Goes on with a merge of this value, in a run that has been opened. Its read or write is this request, or else
+    /// the user's last.
+    ResumeMerge(Option<String>, Option<RequestId>),
     /// Lets a merge go on at once if its request has ended.
     ContinueMerge,
     /// Replaces the siblings with this value, or with a delete for `None`.
