@@ -94,7 +94,8 @@ impl<'frame> Cards<'frame> {
             .flatten()
             .map(|version| value_name(&self.frame.lineage, *version));
         let width = names.map(|name| TextStyle::Large.width(&name) + 16.0).fold(0.0, f64::max);
-        if width <= 260.0 { width } else { 0.0 }
+        // With a fraction, rounding could leave the longest value too little room.
+        if width <= 260.0 { width.ceil() } else { 0.0 }
     }
 
     /// Whether the values have large letters. The counters are always smaller than the values.

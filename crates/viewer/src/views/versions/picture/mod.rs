@@ -279,7 +279,8 @@ impl Cards<'_> {
             (false, true) => TextStyle::Bold,
             (false, false) => TextStyle::StrongNote,
         };
-        let (first, second) = style.split_to_fit(name, room);
+        let (first, second) =
+            if style == TextStyle::Large { (name, "") } else { style.split_to_fit(name, room) };
         let line =
             |words: &str, y: f64| Text::new(style, centre.moved(0.0, y), style.fit(words, room));
         let mut heading = centre.moved(0.0, -13.0);
