@@ -20,6 +20,7 @@ use crate::runs::navigation::lectures::{open_blank_run, open_in_place};
 use crate::runs::navigation::links::Link;
 use crate::runs::navigation::restore_state;
 use crate::session::{Entry, EntryKind, Session};
+use crate::state::layout::ChartChooser;
 use crate::state::lecture::LectureMode;
 use crate::state::notice::Notice;
 use crate::state::view_params::ViewParams;
@@ -368,6 +369,10 @@ fn finish_action(session: &mut Session) -> bool {
 /// Stops time, and records the present moment.
 fn record_now(session: &mut Session) -> Result<LectureStep, Notice> {
     session.pause_for_user();
+    // The pause ends a measurement's traffic, which must not change the chart that is recorded.
+    if session.layout.shows_charts() {
+        session.layout.chart_chooser = ChartChooser::User;
+    }
     let mut step = record(session).map_err(|error| refusal(&error.to_string()))?;
     // The dots of the other keys distract a class. A later step takes over what the user has ticked.
     change_view(&mut step.address, |view| {

@@ -146,3 +146,10 @@ fn a_step_that_was_recorded_during_a_merge_does_not_write_by_itself() {
     let read = Action::Send(Message::Request(Verb::Get));
     assert_steps_show_what_was_recorded(&[vec![merge, read], vec![]]);
 }
+
+#[test]
+fn a_step_that_was_recorded_during_a_measurement_keeps_its_chart() {
+    let one_write = LayoutMessage::ShowPicture(ringside_lab::story::Picture::OneWrite);
+    let takes = [Message::from(one_write), Offer::Measure.into()];
+    assert_steps_show_what_was_recorded(&takes.map(|message| vec![Action::Send(message)]));
+}
