@@ -39,6 +39,10 @@ pub(crate) fn draw(frame: &TwinsFrame, model: &ViewModel, size: Size) -> Scene {
         matches!(frame.compare_with, Some(CompareWith::Setting(TwinSetting::Versions(_))));
     let outer_radius =
         (size.width / 4.0 - 2.0).min((size.height - NAME_HEIGHT - COUNT_HEIGHT) / 2.0);
+    let has_failures = runs.iter().any(has_failed_requests);
+    // Failures need many words, so a wait that does not tell the runs apart gives way to them.
+    let mut omitted = waits(&runs[0]);
+    omitted.retain(|wait| has_failures && waits(&runs[1]).contains(wait));
     for ((run, name), x_fraction) in runs.iter().zip(frame.names()).zip([0.25, 0.75]) {
         let centre =
             Point::new(x_fraction * size.width, (size.height + NAME_HEIGHT - COUNT_HEIGHT) / 2.0);
@@ -47,7 +51,7 @@ pub(crate) fn draw(frame: &TwinsFrame, model: &ViewModel, size: Size) -> Scene {
         let name = name_style.fit(&name, size.width / 2.0 - 10.0);
         scene.text(Text::new(name_style, centre.moved(0.0, -outer_radius - 16.0), name));
         let room = Rect::new(centre, size.width / 2.0 - 4.0, 2.0 * outer_radius);
-        RingPicture::draw_small(&mut scene, room, &run.frame, &run.ring, model);
+        RingPicture::draw_small(&mut scene, room, &run.frame, &run.ring, model, has_failures);
         let staleness = &run.measured.staleness;
         let [stale, reads] = [staleness.stale, staleness.reads].map(format::thousands);
         let stale_text = text!("{part} of {cases}", part = stale, cases = reads);
@@ -58,7 +62,7 @@ pub(crate) fn draw(frame: &TwinsFrame, model: &ViewModel, size: Size) -> Scene {
                 .bad_if(staleness.stale > 0),
         );
         scene.text(Text::note(centre.moved(0.0, outer_radius + 50.0), text!("reads were stale")));
-        for (line, number) in price(run, compares_versions).into_iter().zip(1..) {
+        for (line, number) in price(run, compares_versions, &omitted).into_iter().zip(1..) {
             scene.describe(&format!("{line}."));
             let place = centre.moved(0.0, outer_radius + 52.0 + LINE_HEIGHT * f64::from(number));
             scene.text(Text::new(
@@ -71,27 +75,36 @@ pub(crate) fn draw(frame: &TwinsFrame, model: &ViewModel, size: Size) -> Scene {
     scene
 }
 
-/// Lists up to four figures: the median waits, and any lost writes and failures. The rules for versions do not differ in
-/// their waits, but in their conflicts.
-fn price(run: &RunSnapshot, compares_versions: bool) -> Vec<String> {
+/// Lists up to four figures: the median waits that are not `omitted`, and any lost writes and failures. The rules for
+/// versions do not differ in their waits, but in their conflicts.
+fn price(run: &RunSnapshot, compares_versions: bool, omitted: &[String]) -> Vec<String> {
     let SummaryReport { reads, writes, .. } = &run.summary;
     let lost = run.measured.convergence_ms.lost;
     let mut harms = Vec::from_iter(
         (compares_versions || lost > 0).then(|| count!(lost, "# lost write", "# lost writes")),
     );
-    if reads.failed + writes.failed > 0 {
+    if has_failed_requests(run) {
         harms.push(count!(reads.failed, "# failed read", "# failed reads"));
         harms.push(count!(writes.failed, "# failed write", "# failed writes"));
     }
-    let wait = |ms| format::wait(duration(ms));
-    let mut lines = Vec::new();
-    if compares_versions {
-        let siblings = run.measured.conflicts.reads;
-        lines.push(count!(siblings, "# read with siblings", "# reads with siblings"));
+    let mut lines = if compares_versions {
+        vec![count!(run.measured.conflicts.reads, "# read with siblings", "# reads with siblings")]
     } else {
-        lines.extend(reads.latency_ms.p50.map(|ms| text!("median read {time}", time = wait(ms))));
-        lines.extend(writes.latency_ms.p50.map(|ms| text!("median write {time}", time = wait(ms))));
-    }
+        waits(run)
+    };
+    lines.retain(|line| !omitted.contains(line));
     lines.truncate(PRICE_LINES - harms.len());
     [lines, harms].concat()
+}
+
+fn waits(run: &RunSnapshot) -> Vec<String> {
+    let SummaryReport { reads, writes, .. } = &run.summary;
+    let wait = |ms| format::wait(duration(ms));
+    let read = reads.latency_ms.p50.map(|ms| text!("median read {time}", time = wait(ms)));
+    let write = writes.latency_ms.p50.map(|ms| text!("median write {time}", time = wait(ms)));
+    read.into_iter().chain(write).collect()
+}
+
+const fn has_failed_requests(run: &RunSnapshot) -> bool {
+    run.summary.reads.failed + run.summary.writes.failed > 0
 }

@@ -57,6 +57,7 @@ use crate::drawing::values::ValueMarks;
 use crate::model::{Snapshot, ViewModel};
 use crate::state::motion::Motions;
 use line::{block_size, draw_block, wrapped};
+use quorums::DrawnQuorum;
 use rooms::{RULE_HEIGHT, Rooms};
 use votes::{Ballot, VOTES_HEIGHT};
 
@@ -207,13 +208,15 @@ impl<'view> RingPicture<'view> {
         Self { scene, layout, frame: &snapshot.frame, ring, marks: &snapshot.value_marks, holders }
     }
 
-    /// Draws a small ring with its people, arrows and quorums, but without tokens and the labels of nodes.
+    /// Draws a small ring with its people, arrows and quorums, but without tokens and the labels of nodes. Beside
+    /// much other text, the quorums get their short names.
     pub(crate) fn draw_small(
         scene: &'view mut Scene,
         room: Rect,
         frame: &'view Frame,
         ring: &'view RingFrame,
         model: &'view ViewModel,
+        is_beside_much_text: bool,
     ) {
         let marks = &model.snapshot.value_marks;
         let large_nodes = by_importance(&ring.holders, ring);
@@ -224,8 +227,11 @@ impl<'view> RingPicture<'view> {
         let mut picture = Self { scene, layout, frame, ring, marks, holders: &ring.holders };
         let has_quorums = ring.answer.is_some();
         picture.draw_track();
-        let quorums =
+        let mut quorums =
             if has_quorums { picture.draw_quorums(&Motions::default(), &[]) } else { Vec::new() };
+        if is_beside_much_text {
+            quorums.iter_mut().for_each(DrawnQuorum::shorten_name);
+        }
         picture.draw_faults();
         picture.draw_people();
         let arrows = picture.draw_arrows(&ring.trail);

@@ -34,6 +34,12 @@ pub(super) struct DrawnQuorum {
     names: Vec<Vec<Line>>,
 }
 
+impl DrawnQuorum {
+    pub(super) fn shorten_name(&mut self) {
+        self.names.remove(0);
+    }
+}
+
 impl RingPicture<'_> {
     /// Whether the picture says which nodes are in both quorums.
     pub(super) fn shows_overlap(&self, model: &ViewModel) -> bool {
