@@ -242,18 +242,26 @@ impl RingPicture<'_> {
         let ring = self.layout.ring;
         let circle = ring.grown(-BAND_REACH - 20.0);
         let count = frame.ranges.len();
-        let radius = (0.5 / circle.turns(count as f64) - 0.5).min(11.0);
+        let widest_pitch = 1.0 / circle.turns(count as f64);
+        let radius = (widest_pitch / 2.0 - 0.5).min(11.0);
         let is_few = count <= MAX_TOKENS_WITH_DISCS * frame.bars.rows.len() && radius >= 4.0;
         if !is_few || !self.layout.nodes.is_empty() {
             return false;
         }
-        // The first range ends after the top of the ring.
-        let span = |range: &Range| Span {
-            middle: range.end.fract(),
-            length: circle.turns(2.0 * radius + 1.0),
+        let name_at = |centre: Point, range: &Range| {
+            let name = fit_name(&range.owner.to_string(), TextStyle::StrongNote, 2.0 * radius);
+            Text::note(centre, name).strong()
         };
+        // The corners of a name can reach beyond its disc.
+        let areas = frame.ranges.iter().map(|range| name_at(Point::default(), range).area());
+        let diagonal = areas
+            .map(|area| Point::new(area.width, area.height).distance(Point::default()))
+            .fold(0.0, f64::max);
+        let has_names = radius >= 8.5 && diagonal + 0.1 <= widest_pitch;
+        let pitch = (2.0 * radius + 1.0).max(if has_names { diagonal + 0.1 } else { 0.0 });
+        // The first range ends after the top of the ring.
+        let span = |range: &Range| Span { middle: range.end.fract(), length: circle.turns(pitch) };
         let spans: Vec<Span> = frame.ranges.iter().map(span).collect();
-        let has_names = radius >= 8.5;
         self.begin_layer("tokens");
         for (range, turn) in frame.ranges.iter().zip(spread(&spans, 0.0, 1.0)) {
             let start = self.scene.next_shape();
@@ -265,8 +273,7 @@ impl RingPicture<'_> {
             );
             self.scene.circle(Paint::Owner(tints.of(range.owner)), centre, radius);
             if has_names {
-                let name = fit_name(&range.owner.to_string(), TextStyle::StrongNote, 2.0 * radius);
-                self.scene.text(Text::note(centre, name).strong());
+                self.scene.text(name_at(centre, range));
             }
             self.scene.name_since(start, range.owner.to_string());
             self.layout.space.take_disc(Circle::new(centre, radius));
