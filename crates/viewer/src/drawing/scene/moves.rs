@@ -204,7 +204,7 @@ impl Scene {
         // The two pictures fill the same room, but one may have larger units.
         let scale = self.size.width / earlier.size.width;
         let scaling = |beat| (self.size != earlier.size).then_some((Move::ScaleFrom(scale), beat));
-        let [during, after] = [beat, Beat::at(beat.end_ms())].map(scaling);
+        let [during, after] = [beat, first_half.delayed(first_half.length_ms)].map(scaling);
         for mut old in earlier.groups {
             old.origin = Point::default().towards(old.origin, scale);
             let index = self.groups.iter().position(|group| group.key == old.key);
