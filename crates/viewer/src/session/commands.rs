@@ -80,23 +80,20 @@ impl Session {
         if self.request_form().command(verb).is_some() {
             self.process_due_events();
         }
-        let mut form = self.request_form();
-        form.through = through.or(form.through);
-        self.send_form(&form, verb);
+        self.send_form(self.request_form(), verb, through);
     }
 
     /// Sends the request in the form as a person, through a node on their side of the partition.
     pub(super) fn send_request_as(&mut self, person: Person, verb: Verb) {
         // A conflict between milk and milk would show nothing.
         let form = self.offered_form(None);
-        self.send_form(&RequestForm { person, through: None, ..form }, verb);
+        self.send_form(RequestForm { person, chosen_coordinator: None, ..form }, verb, None);
     }
 
     /// Sends a write that the app has offered.
     pub(super) fn send_offered_write(&mut self, through: Option<NodeId>) {
         self.process_due_events();
-        let form = self.offered_form(None);
-        self.send_form(&RequestForm { through: through.or(form.through), ..form }, Verb::Put);
+        self.send_form(self.offered_form(None), Verb::Put, through);
     }
 
     /// Returns the form for a write that the app offers. Its value is that of the field, unless that is `rival`,
@@ -138,7 +135,10 @@ impl Session {
             .fold(self.lab().key(key).position(), |stamp, (_, count)| stamp.wrapping_add(count))
     }
 
-    pub(super) fn send_form(&mut self, form: &RequestForm, verb: Verb) {
+    /// Sends a form's request. A coordinator that nobody has chosen is left open, because time may pass before the request
+    /// begins, and a partition may then separate that node from the person.
+    pub(super) fn send_form(&mut self, mut form: RequestForm, verb: Verb, through: Option<NodeId>) {
+        form.through = through.or(form.chosen_coordinator);
         let Some(command) = form.command(verb) else {
             return self.notify_while(Notice::info(text!("Type a key first.")), Cause::NoKey);
         };

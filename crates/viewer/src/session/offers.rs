@@ -20,7 +20,7 @@ use crate::state::embedding::Embedding;
 use crate::state::layout::{ChartChooser, SettingsGroup, SidePanel};
 use crate::state::offer::Offer;
 use crate::state::proposals::merge_values;
-use crate::state::request_form::{RequestForm, Verb};
+use crate::state::request_form::Verb;
 use crate::state::tokens::TokenChoice;
 use crate::state::view::ViewKind;
 use crate::views::cases::spec::CaseMessage;
@@ -51,7 +51,10 @@ impl Session {
             let rewind = Offer::RewindWithW(write.counted_votes.len() as u16);
             return vec![rewind, Offer::Heal];
         }
-        if self.layout.view() != ViewKind::Ring {
+        // If scheduled commands or a workload are making requests, the app selects each request automatically. The
+        // selected key would then change before the user could click, so offer nothing about it.
+        let has_script = self.selection_follows_run() && frame.planned_command_count > 0;
+        if self.layout.view() != ViewKind::Ring || has_script {
             return Vec::new();
         }
         // A sloppy quorum uses fallbacks only once the nodes suspect the failed node, so offer to skip to that time.
@@ -62,10 +65,7 @@ impl Session {
             return vec![Offer::SkipToSuspicion];
         }
         match ring.topic {
-            // If a workload or scheduled commands are making requests, the app selects each request automatically. The
-            // selected key would then change before the user could click, so offer nothing.
             _ if self.follows_workload() && self.lab().has_own_activity() => Vec::new(),
-            _ if self.selection_follows_run() && frame.planned_command_count > 0 => Vec::new(),
             Topic::Repair(repair) if repair.kind.is_anti_entropy() => vec![Offer::ShowTrees],
             _ if self.is_at_rest(frame) => self.offers_at_rest(frame, ring),
             _ => Vec::from_iter(lagging_replica(self.lab(), frame, ring).map(Offer::ReadFrom)),
@@ -169,7 +169,7 @@ impl Session {
             Offer::BackToOwnRun => self.post(RunMessage::BackToOwnRun),
             Offer::RewindWithW(w) => self.repeat_with_w(w),
             Offer::Write => self.send_offered_write(None),
-            Offer::WriteAsBen => self.write_as_ben(),
+            Offer::WriteAsBen => self.send_request_as(Person::SECOND, Verb::Put),
             Offer::WriteThrough(node) => self.send_offered_write(Some(node)),
             Offer::Read => self.send_request(Verb::Get, None),
             Offer::ReadFrom(node) => self.send_request(Verb::Get, Some(node)),
@@ -259,11 +259,6 @@ impl Session {
     fn set_r_and_w(&mut self, r: u16, w: u16) {
         let n = self.lab().cluster().quorum().n();
         _ = self.execute_user_command(Command::Quorum { n, r, w });
-    }
-
-    fn write_as_ben(&mut self) {
-        let form = RequestForm { person: Person::SECOND, through: None, ..self.offered_form(None) };
-        self.send_form(&form, Verb::Put);
     }
 
     fn watch_live(&mut self, chart: Picture) {
