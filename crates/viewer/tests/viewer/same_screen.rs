@@ -28,7 +28,7 @@ const NEXT: Shortcut = Shortcut::RemoteKey { forward: true };
 pub(crate) fn screen(tab: &Tab, has_walk: bool) -> Vec<(&'static str, String)> {
     let model = tab.model();
     let snapshot = &model.snapshot;
-    // The figures of Twins include the future of a rewound run, but only if the view was open then.
+    // The caption of Twins includes the future of a rewound run, but only if the view was open then.
     let counts_future =
         model.layout.view() == ViewKind::Twins && snapshot.position.furthest > tab.now();
     let caption = match &model.caption {
@@ -46,7 +46,6 @@ pub(crate) fn screen(tab: &Tab, has_walk: bool) -> Vec<(&'static str, String)> {
         && value_count < 100;
     let picture =
         match (scene_of(&tab.viewer, Size { width: 990.0, height: 470.0 }), &snapshot.view_frame) {
-            _ if counts_future => String::new(),
             // The former hashes are what a motion has left.
             (Some(scene), ViewFrame::Merkle(_)) => {
                 let mut texts = scene_texts(&scene);

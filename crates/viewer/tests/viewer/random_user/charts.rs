@@ -100,8 +100,13 @@ fn a_compared_phase_is_labelled(data: &Strips, phase: &NamedPhase, chart: &Chart
 
 fn every_change_has_its_marker(lab: &Lab, data: &Strips) {
     let mut settings = &lab.scenario().store;
+    let mut has_traffic = lab.scenario().workload.on;
     for (at_ms, change) in interventions(lab) {
         let is_change = match change {
+            // While the traffic is off, its settings change nothing in the run.
+            Intervention::Load(new) => {
+                std::mem::replace(&mut has_traffic, new.is_some()) || has_traffic
+            }
             Intervention::Settings(new) => std::mem::replace(&mut settings, new) != &**new,
             Intervention::Hold(_)
             | Intervention::Release(..)

@@ -19,14 +19,15 @@ mod view_captions;
 
 use proptest::prelude::*;
 use proptest::sample::Index;
-use ringside_lab::Command;
 use ringside_lab::story::Picture;
+use ringside_lab::{Command, Person};
 use ringside_teaching::lesson::{INCIDENTS, LESSONS};
 use ringside_test_size::large_size;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{LayoutMessage, Message, Shortcut, TimeMessage};
+use ringside_viewer::views::versions::VersionsMessage;
+use ringside_viewer::{LayoutMessage, Message, SelectionMessage, Shortcut, TimeMessage};
 
 use crate::harness::{Browser, Tab, at_ms};
 use crate::same_screen;
@@ -77,6 +78,27 @@ fn a_reload_keeps_the_twin_that_the_view_has_picked() {
     let twins = Action::Send(LayoutMessage::ShowView(ViewKind::Twins).into());
     let quorum = Action::Send(Command::Quorum { n: 2, r: 2, w: 1 }.into());
     visit("", false, false, &[twins, quorum]);
+}
+
+#[test]
+fn a_reload_keeps_a_merge_during_which_the_user_has_written() {
+    let actions = [
+        Action::ClickPartition,
+        Action::Send(Message::Request(Verb::Put)),
+        Action::Wait(200),
+        Action::Send(VersionsMessage::Replace(Some("merged".to_owned())).into()),
+        Action::Send(Message::RequestAs(Person::SECOND, Verb::Get)),
+        Action::Send(Message::Request(Verb::Put)),
+        Action::Send(LayoutMessage::ShowView(ViewKind::Versions).into()),
+    ];
+    visit("?scenario=healthy", true, false, &actions);
+}
+
+#[test]
+fn a_write_stays_anns_if_a_partition_begins_while_it_waits_for_her_last_one() {
+    let key = Action::Send(SelectionMessage::SetKey("colour".into()).into());
+    let write = Action::Send(Message::Request(Verb::Put));
+    visit("?lesson=partition", false, false, &[key, write.clone(), write]);
 }
 
 #[test]
