@@ -77,12 +77,7 @@ impl Runtime {
         on("hashchange", Self::report_url);
         on("online", |runtime| runtime.send(BrowserMessage::RetryChunks));
         on("offline", |runtime| runtime.send(BrowserMessage::PageReachable(false)));
-        on("pagehide", |runtime| {
-            // To navigate, Firefox may stop a frame halfway. That frame then never releases the viewer.
-            if runtime.0.viewer.try_borrow_mut().is_ok() {
-                runtime.send(UrlMessage::LeavePage);
-            }
-        });
+        on("pagehide", |runtime| runtime.send_while_leaving(UrlMessage::LeavePage.into()));
         on("storage", |runtime| {
             for key in StorageKey::SHARED_BY_TABS {
                 runtime.send(Message::Stored(key, storage::load(key).unwrap_or_default()));
@@ -112,10 +107,17 @@ impl Runtime {
         let delay_ms = if gloo::utils::document().hidden() { 0 } else { SETTLED_MS };
         Timeout::new(delay_ms, move || runtime.send(BrowserMessage::Settled)).forget();
         let runtime = self.clone();
-        let on_hiding = move |_: &_| runtime.send(BrowserMessage::Settled);
+        let on_hiding = move |_: &_| runtime.send_while_leaving(BrowserMessage::Settled.into());
         EventListener::once(&gloo::utils::document(), "visibilitychange", on_hiding).forget();
         self.report_changes(REDUCED_MOTION, BrowserMessage::ReducedMotion);
         self.report_changes(SMALL_WINDOW, BrowserMessage::SmallWindow);
+    }
+
+    /// Sends a message if the viewer is free. To navigate, Firefox may stop a frame halfway, which then never releases it.
+    fn send_while_leaving(&self, message: Message) {
+        if self.0.viewer.try_borrow_mut().is_ok() {
+            self.send(message);
+        }
     }
 
     fn report_changes(&self, query: &'static str, message: fn(bool) -> BrowserMessage) {
