@@ -18,7 +18,7 @@ export async function walks(size) {
   const centres = await link('local-quorum', '--until', '1s');
   return [
     ['views', `${run}?lens=ring`, [
-      '.view-tools [value=all-keys]', '.view-tools [value=Ranges]', 'Details', 'Messages', 'All messages', 'Versions', 'Merkle trees', ...inMenu(MORE, ['Gossip', 'Twins']),
+      '.view-tools [value=all-keys]', '.view-tools [value=ranges]', 'Details', 'Messages', 'All messages', 'Versions', 'Merkle trees', ...inMenu(MORE, ['Gossip', 'Twins']),
       'Staleness', ...[2, 3, 4, 5].map((place) => `.chart-choice > :nth-child(${place})`),
       ['SLOs', '.slo-statement:nth-child(5 of .slo-statement) button'], [CLOSE, 'Details'], 'Compare', 'Predicted',
     ]],
