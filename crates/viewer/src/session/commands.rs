@@ -137,7 +137,7 @@ impl Session {
 
     /// Sends a form's request. A coordinator that nobody has chosen is left open, because time may pass before the request
     /// begins, and a partition may then separate that node from the person.
-    pub(super) fn send_form(&mut self, mut form: RequestForm, verb: Verb, through: Option<NodeId>) {
+    fn send_form(&mut self, mut form: RequestForm, verb: Verb, through: Option<NodeId>) {
         form.through = through.or(form.chosen_coordinator);
         let Some(command) = form.command(verb) else {
             return self.notify_while(Notice::info(text!("Type a key first.")), Cause::NoKey);
