@@ -322,6 +322,21 @@ fn preloaded_keys_are_no_writes_in_twins() {
 }
 
 #[test]
+fn twins_says_how_far_it_has_counted_in_a_rewound_run() {
+    let mut tab = crate::ring::free_play();
+    tab.look(ViewKind::Twins);
+    tab.write_at(A, "red");
+    let after_first_write = tab.now();
+    tab.write_at(A, "blue");
+    tab.play_for_ms(100);
+    // The scenario has a write of its own.
+    assert_says(tab.caption(), "So far, 0 of 3 answers have differed.");
+    tab.scrub_to(after_first_write);
+    assert_says(tab.caption(), "Up to ");
+    assert_says(tab.caption(), ", 0 of 3 answers differ.");
+}
+
+#[test]
 fn twins_shows_conflicts_beside_lost_writes() {
     let mut tab = try_claim(&[SharedKeys, Quorum(3, 1, 1), Partition, Watch(20), Heal, Wait(5)], 1);
     tab.pause();

@@ -338,7 +338,7 @@ impl Feature for Twins {
             self.frame_built_ms = Some(now_ms);
         }
         snapshot.view_frame = ViewFrame::Twins(self.last_frame.clone());
-        snapshot.caption = caption(&self.last_frame);
+        snapshot.caption = caption(&self.last_frame, session.lab().now());
         snapshot.name_key(session);
         if !session.lab().workload().on {
             snapshot.add_offers(session, vec![Offer::StartTraffic]);
@@ -360,7 +360,7 @@ fn describe_lost_writes(frame: &TwinsFrame) -> Option<String> {
         .then(|| text!("Lost writes of all keys: {left} in the first run, {right} in the second."))
 }
 
-fn caption(frame: &TwinsFrame) -> Caption {
+fn caption(frame: &TwinsFrame, now: Instant) -> Caption {
     if let Some(problem) = &frame.problem {
         return Caption::new(text!("There is nothing to compare with: {problem}."), "");
     }
@@ -370,6 +370,13 @@ fn caption(frame: &TwinsFrame) -> Caption {
             text!("The other run is catching up: {percent:.0}%", percent = progress * 100.0)
         }
         None if let Some(lost_writes) = describe_lost_writes(frame) => lost_writes,
+        // Rewinding keeps the comparison, because starting it again would replay both runs.
+        None if frame.compared_until > now => count!(
+            compared,
+            "Up to {moment}, {different} of # answer differs.",
+            "Up to {moment}, {different} of # answers differ.",
+            moment = format::moment(frame.compared_until)
+        ),
         None => count!(
             compared,
             "So far, {different} of # answer has differed.",

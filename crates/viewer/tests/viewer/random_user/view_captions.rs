@@ -45,7 +45,7 @@ pub(crate) fn every_view_caption_agrees_with_its_picture(model: &ViewModel) {
         // Its property needs the run: see `all_keys/captions.rs`.
         ViewFrame::AllKeys(_) => Some(true),
         ViewFrame::Merkle(frame) => of_merkle(text, frame, snapshot),
-        ViewFrame::Twins(frame) => of_twins(text, frame),
+        ViewFrame::Twins(frame) => of_twins(text, frame, snapshot),
         ViewFrame::Messages(frame) => of_messages(text, frame, snapshot),
         ViewFrame::History(_) | ViewFrame::Diagram(_) => {
             panic!("a figure has the caption of its editor")
@@ -388,7 +388,7 @@ fn of_exchange(text: &str, shown: &ExchangeFrame, trees: &ShownTrees) -> Option<
     })
 }
 
-fn of_twins(text: &str, frame: &TwinsFrame) -> Option<bool> {
+fn of_twins(text: &str, frame: &TwinsFrame, snapshot: &Snapshot) -> Option<bool> {
     let [shown_name, other_name] = frame.names();
     Some(if text.starts_with("There is nothing to compare with") {
         frame.runs.is_none()
@@ -403,9 +403,14 @@ fn of_twins(text: &str, frame: &TwinsFrame) -> Option<bool> {
         let [one, other] = frame.runs.as_ref()?.each_ref().map(|run| run.ring.answer.as_ref());
         [one?, other?].iter().all(|answer| answer.values.is_some() && answer.missed.is_empty())
     } else {
-        let [different, compared, _] = parts(text, "So far, * of * answer*")?;
+        let [period, different, compared, _] = parts(text, "*, * of * answer*")?;
+        let true_period = if frame.compared_until > snapshot.frame.now {
+            format!("Up to {}", moment(frame.compared_until))
+        } else {
+            "So far".to_owned()
+        };
         let number = |digits: &str| digits.replace('\u{202f}', "").parse().ok();
-        (number(compared)?, number(different)?) == frame.comparison_counts
+        period == true_period && (number(compared)?, number(different)?) == frame.comparison_counts
     })
 }
 
